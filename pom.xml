@@ -67,6 +67,7 @@
     <flyway.version>13.12.0</flyway.version>
     <jackson.version>2.22.4</jackson.version>
     <commons-io.version>2.20.0</commons-io.version>
+    <commons-csv.version>1.14.1</commons-csv.version>
     <picocli.version>4.7.7</picocli.version>
     <hikari.version>7.1.0</hikari.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -76,6 +77,7 @@
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <arquillian.version>1.10.2.Final</arquillian.version>
     <arquillian.liberty.version>2.1.3</arquillian.liberty.version>
@@ -220,6 +222,11 @@
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
         <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-csv</artifactId>
+        <version>${commons-csv.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -391,6 +398,11 @@
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.awaitility</groupId>
+        <artifactId>awaitility</artifactId>
+        <version>${awaitility.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

@@ -37,8 +37,8 @@ run_linters() {
     cp "$source/package-lock.json" "$tools/node_modules/.installed"
   fi
   node=$(eslint_node "$tools" "$log")
-  "$REPO/modules/failover/src/main/rejoin/assemble.sh" --check || status=1
-  (cd "$REPO" && shell_scripts | xargs -0 shellcheck --external-sources --source-path="$SCRIPTS") || status=1
+  "$REPO/modules/failover/src/main/rejoin/assemble.sh" "$tools"
+  (cd "$REPO" && shell_scripts | xargs -0 shellcheck --external-sources --source-path="$SCRIPTS" "$tools/rejoin.sh") || status=1
   (cd "$REPO" && "$node" "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.js" --max-warnings 0 webapp/src) ||
     status=1
   [ "$status" = 0 ] || die "Fix the findings above, then run ./failover test --lint."

@@ -38,12 +38,13 @@ build_is_needed() {
   [ -f "$BUILT" ] || return 0
   [ -d "$REPO/modules/launcher/target/lib" ] && [ -d "$REPO/modules/testing/bench/target/lib" ] || return 0
   [ -n "$(cd "$REPO" && find pom.xml server.xml liberty-config modules webapp db-migrations .mvn -type f \
-    -newer "$BUILT" -not -path '*/target/*' -not -path '*/src/test/*' -not -path '*/src/main/bash/*' | head -n 1)" ]
+    -newer "$BUILT" -not -path '*/target/*' -not -path '*/src/test/*' -not -path '*/bench/src/main/bash/*' | head -n 1)" ]
 }
 
-# Maven never deletes a library, so after a version change both versions would be on the class path.
-remove_outdated_libraries() {
+# Maven never deletes a file from the WAR or a library. A removed class, or both versions of a library, would stay on the class path.
+remove_outdated_files() {
   local pom
+  rm -rf "$REPO/webapp/target/failover/WEB-INF/classes"
   for pom in "$REPO"/{,*/,modules/*/,modules/testing/*/}pom.xml; do
     [ "$pom" -nt "$BUILT" ] || continue
     rm -rf "$REPO"/modules/{launcher,testing/bench}/target/{lib,*.jar} \
@@ -60,7 +61,7 @@ build_if_needed() {
   [ -d "$REPO/webapp/target/wlp" ] || text="Building; the first time downloads about 500 MB"
   mkdir -p "$REPO/.failover/logs"
   touch "$started"
-  remove_outdated_libraries
+  remove_outdated_files
   progress "$text" "$log" maven -T 2 -Dmaven.test.skip "${WITHOUT_CHECKS[@]}" -pl webapp,modules/testing/bench -am package ||
     explain_failure "$log"
   # Liberty's files are not world-readable. Let every user with access to the checkout run the build.

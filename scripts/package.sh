@@ -46,14 +46,16 @@ make_liberty() {
 make_manual() {
   local page up pattern
   cp -R "$REPO/README.md" "$REPO/docs" "$1"
-  cp "$REPO/modules/failover/src/main/bash/rejoin.sh" "$REPO/modules/regions/src/main/sql/roles.sql" "$REPO"/{SECURITY,CHANGELOG}.md "$1/docs"
+  "$REPO/modules/failover/src/main/rejoin/assemble.sh" "$1/docs"
+  cp "$REPO/modules/regions/src/main/sql/roles.sql" "$REPO"/{SECURITY,CHANGELOG}.md "$1/docs"
   sed -i -E 's#\[([^]]*)\]\(CONTRIBUTING\.md[^)]*\)#\1#g; s#]\(CHANGELOG#](docs/CHANGELOG#' "$1/README.md"
   sed -i 's#](docs/#](#g' "$1"/docs/{SECURITY,CHANGELOG}.md
   while read -r page; do
     up=$(sed -E 's#[^/]*$##; s#[^/]+/#../#g' <<<"$page")
     pattern=${up//./\\.}\\.\\./
     # shellcheck disable=SC2016 # the backticks are Markdown
-    sed -i -E -z "s#\]\($pattern([^)]*/)?(rejoin\.sh|roles\.sql|SECURITY\.md|CHANGELOG\.md)#]($up\2#g
+    sed -i -E -z "s#\]\($pattern([^)]*/)?(roles\.sql|SECURITY\.md|CHANGELOG\.md)#]($up\2#g
+      s#\]\(${pattern}modules/failover/src/main/rejoin\)#](${up}rejoin.sh)#g
       s#\[([^]]*)\]\(${pattern}[^)]*\.java\)#\1#g
       s#\[([^]]*)\]\($pattern([^)]*)\)#"'\1 (`\2` in the sources)#g' "$1/docs/$page"
   done < <(cd "$1/docs" && find . -name '*.md' -printf '%P\n')

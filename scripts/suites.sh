@@ -2,15 +2,14 @@
 # Defines the test suites and installs their prerequisites. A test joins a suite through a JUnit tag of the same name.
 # Sourced; needs say.sh, packages.sh, node.sh, maven.sh, package.sh and REPO.
 
-# In the order of the CI rotation.
 SUITES="storage monitoring operations access identity pages forms alerts failover leader switchover routing clients
   rejoin host-safety setup versions regions instances control-plane group managers migration large-fleets"
 # These build releases or need programs that the distributions lack, so --all leaves them out.
 RELEASE_SUITES="upgrade packages containers kubernetes campaign"
 
-# Prints the core and all suites, one per line.
+# Prints the names that --suite accepts, one per line. The smoke tests are a selection from the other suites.
 suite_names() {
-  xargs -n 1 <<<"core $SUITES $RELEASE_SUITES"
+  xargs -n 1 <<<"core smoke $SUITES $RELEASE_SUITES"
 }
 
 # suite_sources SUITE SUFFIX: prints the source files with tests of the suite. The suffix is Test or IT.
@@ -32,6 +31,12 @@ need_pg_cron() {
   local version
   version=$(basename -a /usr/lib/postgresql/* | sort -n | tail -n 1)
   [ -e "/usr/lib/postgresql/$version/lib/pg_cron.so" ] || need "$1" "postgresql-$version-cron"
+}
+
+need_patroni() {
+  need "$1" etcd-server etcd
+  /usr/bin/python3 -c 'import etcd' 2>/dev/null || need "$1" python3-etcd
+  need "$1" patroni
 }
 
 # need_hosts PURPOSE: installs what creates hosts in network namespaces.
@@ -111,6 +116,16 @@ install_prerequisites() {
       need "The documentation test" curl
       need "The test of host access" openssh-client ssh-keygen
       need "The backup test" pgbouncer /usr/sbin/pgbouncer
+      ;;
+    smoke)
+      install_prerequisites core
+      install_prerequisites setup
+      need "$purpose" openssl
+      need "$purpose" prometheus-alertmanager
+      need_patroni "$purpose"
+      need_postgres_version 13
+      need_previous_release
+      package
       ;;
     pages)
       install_prerequisites forms
@@ -192,9 +207,7 @@ install_prerequisites() {
       need_postgres "$purpose"
       version=$(printf '%s\n' /usr/lib/postgresql/*/bin/postgres | cut -d / -f 5 | sort -n | tail -n 1)
       need "$purpose" "postgresql-$version-repmgr" "/usr/lib/postgresql/$version/bin/repmgr"
-      need "$purpose" etcd-server etcd
-      /usr/bin/python3 -c 'import etcd' 2>/dev/null || need "$purpose" python3-etcd
-      need "$purpose" patroni
+      need_patroni "$purpose"
       need "$purpose" redis-server
       need "$purpose" iproute2 ip
       need "$purpose" openssl

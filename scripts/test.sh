@@ -44,7 +44,7 @@ step() {
 build_tests() {
   local log=$TEST_LOGS/test-build.log
   touch "$TEST_LOGS/build.started"
-  remove_outdated_libraries
+  remove_outdated_files
   progress "Building" "$log" maven -T 2 -DskipTests -Dkeycloak.skip "$@" pre-integration-test || explain_failure "$log"
   [[ " $* " = *" -pl "* ]] || touch -r "$TEST_LOGS/build.started" "$BUILT"
 }
@@ -191,7 +191,7 @@ run_quick_tests() {
   return "$status"
 }
 
-# run_one_class CLASS[#METHOD]: builds only the modules that the class needs.
+# run_one_class CLASS[#METHOD] [-DNAME=VALUE...]: builds only the modules that the class needs.
 run_one_class() {
   local class=${1%%#*} sources modules runner=unit_tests status=0
   sources=$(cd "$REPO" && find modules webapp db-migrations -path "*/src/test/*/$class.java")
@@ -199,12 +199,12 @@ run_one_class() {
   modules=$(awk -F /src/test/ '{ print $1 }' <<<"$sources" | paste -sd, -)
   if [[ $class = *IT ]]; then
     runner=integration_tests
-    install_prerequisites "$(sed -n '/"fault"/d; s/^@Tag("\(.*\)")$/\1/p' "$REPO/$sources")"
+    install_prerequisites "$(sed -n '/"fault"/d; /"smoke"/d; s/^@Tag("\(.*\)")$/\1/p' "$REPO/$sources")"
     # These tests start the launcher or the server, which are not among their Maven dependencies.
     [[ ! $modules =~ webapp|launcher|bench|deployment ]] || modules+=,webapp,modules/launcher
   fi
   build_tests "${WITHOUT_CHECKS[@]}" -pl "$modules" -am
-  step class "Running $1" "$runner" "$1" -pl "$modules" -am -DexcludedGroups= && require_reports "$class" || status=1
+  step class "Running $1" "$runner" "$1" -pl "$modules" -am -DexcludedGroups= "${@:2}" && require_reports "$class" || status=1
   summary "$TESTS_STARTED"
   return "$status"
 }
@@ -216,11 +216,11 @@ run_lint_stage() {
   return 1
 }
 
-# run_tests [OPTION|CLASS]
+# run_tests [OPTION|CLASS [-DNAME=VALUE...]]
 run_tests() {
   local suite selected="" stages="logic functional faults"
   local usage="Usage: ./failover test [--unit|--core|--suite NAME,...|--all|--long|CLASS]. See ./failover test --help."
-  [[ $# -le 1 || "$1 $#" = "--suite 2" ]] || die "$usage"
+  [[ $# -le 1 || "$1 $#" = "--suite 2" || $1 != -* && "${*:2} " =~ ^(-D[^-].*\ )+$ ]] || die "$usage"
   case "${1-}" in
     --core) selected=core ;;
     --suite)
@@ -231,7 +231,7 @@ run_tests() {
     --functional | --faults) selected="core $SUITES" stages=${1#--} ;;
     --slow) selected=$SUITES ;;
     --all) selected="core $SUITES" ;;
-    --long) selected=$(suite_names) ;;
+    --long) selected="core $SUITES $RELEASE_SUITES" ;;
     --unit | --lint | --mutation) ;;
     -*) die "Unknown option '$1'. $usage" ;;
   esac
@@ -245,7 +245,7 @@ run_tests() {
   mkdir -p "$TEST_LOGS"
   touch "$TESTS_STARTED"
   case "${1-}" in
-    "") run_quick_tests FailoverIT,OrderedSwitchoverIT ;;
+    "") run_quick_tests FailoverIT,RequestedSwitchoverIT ;;
     --unit) run_quick_tests ;;
     --lint) run_lint_stage ;;
     --mutation) run_mutations ;;
@@ -258,6 +258,6 @@ run_tests() {
       fi
       run_suites "$selected" "$stages"
       ;;
-    *) run_one_class "$1" ;;
+    *) run_one_class "$@" ;;
   esac
 }

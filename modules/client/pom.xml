@@ -44,6 +44,30 @@
         <directory>../failover/src/main/bash</directory>
         <targetPath>org/failoverdashboard/client/setup</targetPath>
       </resource>
+      <resource>
+        <directory>target/scripts</directory>
+        <targetPath>org/failoverdashboard/client/setup</targetPath>
+      </resource>
     </resources>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>${exec.version}</version>
+        <executions>
+          <execution>
+            <id>assemble-rejoin-script</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>bash</executable>
+              <commandlineArgs>../failover/src/main/rejoin/assemble.sh target/scripts</commandlineArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

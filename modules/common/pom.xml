@@ -25,6 +25,10 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
     </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
     <!-- Only PemCertificateAndKey needs it, for ASN.1. -->
     <dependency>
       <groupId>com.unboundid</groupId>

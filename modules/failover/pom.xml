@@ -65,8 +65,30 @@
         <directory>src/main/bash</directory>
         <targetPath>org/failoverdashboard/failover/internal/hosts</targetPath>
       </resource>
+      <resource>
+        <directory>target/scripts</directory>
+        <targetPath>org/failoverdashboard/failover/internal/hosts</targetPath>
+      </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>${exec.version}</version>
+        <executions>
+          <execution>
+            <id>assemble-rejoin-script</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>bash</executable>
+              <commandlineArgs>src/main/rejoin/assemble.sh target/scripts</commandlineArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

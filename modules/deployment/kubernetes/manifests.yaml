@@ -156,7 +156,7 @@ spec:
             capabilities:
               drop: [ALL]
           env:
-            - name: FAILOVER_OBSERVER
+            - name: FAILOVER_INSTANCE
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name

@@ -66,7 +66,7 @@ spec:
           securityContext:
             {{- include "rights" . | nindent 12 }}
           env:
-            - name: FAILOVER_OBSERVER
+            - name: FAILOVER_INSTANCE
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name

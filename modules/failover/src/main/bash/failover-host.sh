@@ -176,7 +176,7 @@ port=$1 host_action=$2
 shift 2
 export FAILOVER_REJOIN_CONF=/etc/failover-host/$port.conf
 for file in "$rejoin" "$FAILOVER_REJOIN_CONF"; do [ -r "$file" ] || refuse "$file is missing" 127; done
-# shellcheck source=modules/failover/src/main/bash/rejoin.sh
+# shellcheck source=target/lint/rejoin.sh
 . "$rejoin"
 PATH=${BIN:+$BIN:}$PATH
 protect_shared_memory

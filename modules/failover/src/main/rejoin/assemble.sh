@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
-# Joins the parts in this directory into ../bash/rejoin.sh, the one file that is installed on database hosts.
-# With --check, it only fails if that file is outdated.
+# assemble.sh DIRECTORY: joins the parts beside this script into DIRECTORY/rejoin.sh, the one file that is installed on
+# database hosts.
 set -euo pipefail
+mkdir -p "${1:?specify the directory for rejoin.sh}"
+script=$(CDPATH='' cd "$1" && pwd)/rejoin.sh
 cd "$(dirname "$0")"
 
 assemble() {
@@ -14,9 +16,6 @@ assemble() {
   done
 }
 
-if [ "${1-}" != --check ]; then
-  assemble >../bash/rejoin.sh
-elif ! assemble | cmp -s - ../bash/rejoin.sh; then
-  echo "rejoin.sh differs from its parts. Edit the parts, then run $PWD/assemble.sh." >&2
-  exit 1
-fi
+# Rewriting an unchanged file would make Maven rebuild the modules that depend on it.
+cmp -s <(assemble) "$script" || assemble >"$script"
+chmod 755 "$script"

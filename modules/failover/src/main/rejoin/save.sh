@@ -67,13 +67,11 @@ save_diverged() {
   as_postgres ln -sfn "$saved" "$saved_link"
 }
 
-# Failover Dashboard reads the report from the output. Older versions copy the first 2000 bytes of the output into an
-# event that viewers can read, so padding comes first.
+# Failover Dashboard reads the report from the output.
 send_report() {
   say "saved the diverged WAL, control data and server log in $(readlink "$saved_link") \
 ($(($(kilobytes "$saved_link/") >> 10)) MB, kept for at least $SAVE_DAYS days; with lost commits, until you delete it)"
   [ ! -t 1 ] || return 0
   exec 2>&1 # ssh could otherwise mix later errors into these lines
-  printf 'rejoin-report: %2000s\n' ''
   as_postgres env LC_ALL=C sed 's/^/rejoin-report: /' "$saved_link/report.jsonl"
 }

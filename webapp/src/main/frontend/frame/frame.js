@@ -54,7 +54,7 @@ export function start(options = {}) {
     if (!frozen) show(place("open-alerts"), openAlerts());
     if (seen.loaded) options.draw?.(seen, now);
   };
-  on("click", "[data-do=freeze], [data-do=resume]", freeze);
+  on("click", "[data-do=freeze], [data-do=unfreeze]", freeze);
   startApprovals(soon);
   startSimulations(soon);
   startStormBrake();

@@ -42,7 +42,7 @@ export function notices(link, state, frozen) {
       { class: "notice", "data-key": "begun", id: "begun" },
       badge({ word: "Frozen", icon: "pause", tone: "stale" }),
       h("span", null, `${plural(begun, "incident")} started since the page was frozen.`),
-      h("button", { type: "button", class: "button strong", "data-do": "resume" }, "Resume updates"),
+      h("button", { type: "button", class: "button strong", "data-do": "unfreeze" }, "Resume updates"),
     ),
     state.loaded && !fresh(link) && h(
       "p",

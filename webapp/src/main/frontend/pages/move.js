@@ -38,10 +38,10 @@ function draw(state, now) {
 const figure = (name, value) => h("div", { class: "counter", "data-key": name }, h("dt", null, name), h("dd", null, h("b", null, String(value))));
 
 const ACTS = {
-  hold: ["Pause", "Starts no new switchovers. Running switchovers finish"],
-  "go-on": ["Resume"],
+  pause: ["Pause", "Starts no new switchovers. Running switchovers finish"],
+  resume: ["Resume"],
   end: ["Stop", "Queued clusters are not moved"],
-  "try-again": ["Retry", "Retries clusters that were not moved or whose primary has returned to the region"],
+  retry: ["Retry", "Retries clusters that were not moved or whose primary has returned to the region"],
 };
 
 /** Empty states by operation kind. */
@@ -63,7 +63,7 @@ function refuse({ message }) {
   soon();
 }
 
-on("click", "[data-do=hold], [data-do=go-on], [data-do=end], [data-do=try-again]", (button) => {
+on("click", "[data-do=pause], [data-do=resume], [data-do=end], [data-do=retry]", (button) => {
   ask(`/moves/${id}/${button.dataset.do}`, { method: "POST" }).then(learn, refuse);
 });
 

@@ -65,7 +65,7 @@ function draw(state, now) {
  */
 const acts = (closing, inside) => [
   ...(closing ? [act("return", "Fail back …")] : [act("evacuate", "Evacuate …"), act("drill", "Evacuation drill …")]),
-  inside.length > 0 && act("try-again", "Move remaining primaries"),
+  inside.length > 0 && act("retry", "Move remaining primaries"),
 ];
 
 const act = (what, word) => h("button", { type: "button", class: "button", "data-do": what, "data-key": what }, word);
@@ -76,9 +76,9 @@ let domain = { name: "", regions: 1 };
 
 on("click", "[data-do=evacuate], [data-do=drill], [data-do=return]", ({ dataset }) => (orders[dataset.do] ??= new MoveOrder(dataset.do, code)).open(dataset.do === "return" && moves.some(({ closed, regions }) => closed && regions.length > 1), domain));
 
-on("click", "[data-do=try-again]", () => {
+on("click", "[data-do=retry]", () => {
   const { id } = moves.find(({ closed }) => closed);
-  ask(`/moves/${id}/try-again`, { method: "POST" }).then(({ move }) => location.assign(movePath(move)), ({ message }) => {
+  ask(`/moves/${id}/retry`, { method: "POST" }).then(({ move }) => location.assign(movePath(move)), ({ message }) => {
     refused = message;
     soon();
   });

@@ -77,7 +77,7 @@ export class Appointments {
 
   async #load() {
     try {
-      ({ items: this.#all } = await ask("/appointments"));
+      ({ items: this.#all } = await ask("/scheduled-switchovers"));
     } catch {
       // Retried on the next event.
     }
@@ -98,7 +98,7 @@ class CallOff extends Reasoned {
   told({ id, cluster }) {
     return {
       title: `Cancel the scheduled switchover of ${cluster}`, does: "Cancel switchover", means: "The scheduled switchover will not run.",
-      rest: `/clusters/${encodeURIComponent(cluster)}/appointments/${id}/call-off`, body: {},
+      rest: `/clusters/${encodeURIComponent(cluster)}/scheduled-switchovers/${id}/cancel`, body: {},
     };
   }
 }
@@ -116,7 +116,7 @@ export class SetSwitchover extends Reasoned {
     return {
       title: `Schedule a switchover of ${name}`, does: "Schedule",
       means: "The switchover starts at the scheduled time. If it is blocked, it is retried until the start window ends. It is then canceled, and an event records the reason.",
-      rest: `/clusters/${encodeURIComponent(name)}/appointments`,
+      rest: `/clusters/${encodeURIComponent(name)}/scheduled-switchovers`,
       body: { target: this.value("target") || null, at: written(this.value("at"), setting("zone")), window_minutes: Number(this.value("window") || WINDOWS[1][0]), override: overrides(this) },
       fields: [
         h("div", { class: "field" }, h("label", { for: "set-at" }, `Start time (${zone})`), h("input", { type: "datetime-local", name: "at", id: "set-at", step: "1", value: field(Math.ceil((opened + QUARTER_MS / 3) / QUARTER_MS) * QUARTER_MS) })),

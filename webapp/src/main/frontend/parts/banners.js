@@ -76,7 +76,7 @@ export function hands({ id, cluster, holder, ended_at: ended }) {
 on("click", "[data-do=take]", async ({ dataset: { id } }) => {
   taking.set(id, "");
   try {
-    await ask(`/incidents/${id}/take`, { method: "POST" });
+    await ask(`/incidents/${id}/acknowledge`, { method: "POST" });
     taking.delete(id);
   } catch (refusal) {
     taking.set(id, refusal.message);

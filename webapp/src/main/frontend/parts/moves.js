@@ -49,7 +49,7 @@ export function choices({ kind, state, closed, clusters, ordered_by: by }) {
   const emptied = closed && ["DONE", "LEFT_BEHIND"].includes(state);
   const held = state === "HELD";
   const moving = clusters.some((each) => each.state === "MOVING");
-  return [state === "MOVING" && "hold", held && "go-on", held && !moving && "end", (left || emptied) && "try-again"].filter(Boolean);
+  return [state === "MOVING" && "pause", held && "resume", held && !moving && "end", (left || emptied) && "retry"].filter(Boolean);
 }
 
 /** Returns whether an outage is ongoing. */

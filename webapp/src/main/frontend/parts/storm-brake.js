@@ -13,7 +13,7 @@ class Release extends Reasoned {
 
   told() {
     return {
-      title: "Release the mass-failover circuit breaker", does: "Release circuit breaker", rest: "/storm-brake/release",
+      title: "Release the mass-failover circuit breaker", does: "Release circuit breaker", rest: "/circuit-breaker/release",
       means: "Allows automatic failover of the currently failing clusters on all instances. First confirm that their primaries are down, and not just unreachable from Failover Dashboard. Later failures can trip the circuit breaker again.",
     };
   }

@@ -20,22 +20,22 @@ test("a deliberate outage is titled as a drill", () => {
 test("an automatic evacuation says so, and can be retried although its region is open", () => {
   const move = { kind: "EVACUATE", place: "eu", closed: false, state: "LEFT_BEHIND", clusters: [{ state: "LEFT" }], ordered_by: { kind: "rule" } };
   assert.equal(moveTitle(move), "Evacuate eu automatically");
-  assert.deepEqual(choices(move), ["try-again"]);
+  assert.deepEqual(choices(move), ["retry"]);
 });
 
 test("retry is offered while other clusters are queued", () => {
   const waits = [{ state: "MOVED" }, { state: "WAITING" }];
   const left = [{ state: "LEFT" }, { state: "WAITING" }];
-  assert.deepEqual(choices({ ...emptied, state: "MOVING", clusters: waits }), ["hold"]);
-  assert.deepEqual(choices({ ...emptied, state: "HELD", clusters: waits }), ["go-on", "end"]);
-  assert.deepEqual(choices({ ...emptied, state: "MOVING", clusters: left }), ["hold", "try-again"]);
-  assert.deepEqual(choices({ ...emptied, state: "LEFT_BEHIND", clusters: left }), ["try-again"]);
+  assert.deepEqual(choices({ ...emptied, state: "MOVING", clusters: waits }), ["pause"]);
+  assert.deepEqual(choices({ ...emptied, state: "HELD", clusters: waits }), ["resume", "end"]);
+  assert.deepEqual(choices({ ...emptied, state: "MOVING", clusters: left }), ["pause", "retry"]);
+  assert.deepEqual(choices({ ...emptied, state: "LEFT_BEHIND", clusters: left }), ["retry"]);
   assert.deepEqual(choices({ ...emptied, state: "LEFT_BEHIND", clusters: left, closed: false }), []);
 });
 
 test("retry is offered after a completed evacuation", () => {
   const moved = [{ state: "MOVED" }];
-  assert.deepEqual(choices({ ...emptied, state: "DONE", clusters: moved }), ["try-again"]);
+  assert.deepEqual(choices({ ...emptied, state: "DONE", clusters: moved }), ["retry"]);
   assert.deepEqual(choices({ ...emptied, state: "DONE", clusters: moved, closed: false }), []);
   assert.deepEqual(choices({ kind: "RETURN", closed: false, state: "DONE", clusters: moved }), []);
 });
@@ -52,8 +52,8 @@ test("a blocked cluster comes first and shows its remedy", () => {
 
 test("stop is offered only while paused and idle", () => {
   const moves = [{ state: "MOVING" }, { state: "WAITING" }];
-  assert.deepEqual(choices({ ...emptied, state: "HELD", clusters: moves }), ["go-on"]);
-  assert.deepEqual(choices({ ...emptied, state: "MOVING", clusters: moves }), ["hold"]);
+  assert.deepEqual(choices({ ...emptied, state: "HELD", clusters: moves }), ["resume"]);
+  assert.deepEqual(choices({ ...emptied, state: "MOVING", clusters: moves }), ["pause"]);
 });
 
 test("an outage is polled slowly until all clusters recover", () => {

@@ -11,7 +11,7 @@
     <class>org.failoverdashboard.regions.internal.ClusterEntity</class>
     <class>org.failoverdashboard.regions.internal.NodeEntity</class>
     <class>org.failoverdashboard.regions.internal.SuspensionColumns</class>
-    <class>org.failoverdashboard.access.internal.PersonEntity</class>
+    <class>org.failoverdashboard.access.internal.UserEntity</class>
     <class>org.failoverdashboard.access.internal.ApiKeyEntity</class>
     <class>org.failoverdashboard.access.internal.sessions.SigningKeyEntity</class>
     <class>org.failoverdashboard.access.internal.sessions.SessionEntity</class>

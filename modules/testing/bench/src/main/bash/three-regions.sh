@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The hosts and network of the benchmarks three-regions, switchover and group.
+# The hosts and network of ./failover bench three-regions.
 # Region N is a network namespace with the address 10.0.N.2.
 # The benchmark runs in the namespace that routes between them, so its clients also reach an isolated region.
 set -euo pipefail
@@ -8,13 +8,16 @@ script=$(readlink -f "$0")
 repository=${script%/modules/*}
 die() { echo "$*" >&2; exit 1; }
 
-# sandbox FAILOVER bench NAME...: runs the command in new namespaces. The host's network is unchanged, and no process outlives it.
+# sandbox FAILOVER bench three-regions OPTION...: runs the command in new namespaces. The host's network is unchanged, and no process outlives it.
 if [ "$1" = sandbox ]; then
   PATH=$PATH:/usr/sbin:$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
   programs='etcd patroni' packages='etcd-server patroni python3-etcd'
-  export CONTROL_PLANE=patroni BENCH=$4
-  [[ $4 != group && $* != *--control-plane[\ =]group* ]] || CONTROL_PLANE=group programs=pg_rewind packages=
-  [ "$4" != switchover ] || programs='ssh sshd' packages=openssh-server
+  export CONTROL_PLANE=patroni ELECTIONS=
+  case ${*//=/ } in
+    *'--scenario elections'*) CONTROL_PLANE=group ELECTIONS=yes programs=pg_rewind packages= ;;
+    *'--scenario rewind'* | *'--scenario clean-stop'* | *'--scenario archiving'*) programs='ssh sshd' packages=openssh-server ;;
+    *'--control-plane group'*) CONTROL_PLANE=group programs=pg_rewind packages= ;;
+  esac
   for program in unshare ip nft openssl initdb redis-server $programs; do
     command -v "$program" >/dev/null || die "This benchmark needs $program on the PATH. On Debian 13, install:" \
       "iproute2 nftables postgresql redis-server $packages"
@@ -30,7 +33,7 @@ if [ "$1" = sandbox ]; then
   exec unshare --map-root-user --net --ipc --pid --mount-proc --fork --kill-child "$script" init "${@:2}"
 fi
 
-: "${THREE_REGIONS:?Run ./failover bench three-regions}"
+cd "${THREE_REGIONS:?Run ./failover bench three-regions}"
 export HOSTS=10.0.1.2,10.0.2.2,10.0.3.2 PGUSER=postgres PGPASSWORD=three-regions-bench
 export {POSTGRES,REPLICATION,REST_API,PEER,REDIS,FAILOVER_DB,FAILOVER_DB_OWNER,FAILOVER_ADMIN,FAILOVER_METRICS}_PASSWORD=three-regions-bench
 export HOST=10.0.${2-}.2 DATA=$THREE_REGIONS/region${2-}
@@ -72,8 +75,8 @@ run_java() {
 run_failover() { run_java launcher launcher.Main "$@" --data "$DATA/instance"; }
 
 start_instance() {
-  case $BENCH/$CONTROL_PLANE in
-    group/*) run_java testing/bench bench.regions.WritingGroupMember "$DATA/instance" ;;
+  case $ELECTIONS/$CONTROL_PLANE in
+    yes/*) run_java testing/bench bench.regions.WritingGroupMember "$DATA/instance" ;;
     */group) run_failover start ;;
     *) run_failover serve ;;
   esac >>"$DATA/instance.log" 2>&1 &
@@ -178,8 +181,8 @@ case $1 in
 CREATE ROLE failover LOGIN REPLICATION PASSWORD '$PGPASSWORD' CONNECTION LIMIT 20 IN ROLE failover_act;
 CREATE ROLE replicator LOGIN REPLICATION PASSWORD '$PGPASSWORD';
 CREATE ROLE client LOGIN PASSWORD '$PGPASSWORD';
-CREATE TABLE bench (id bigint PRIMARY KEY);
-GRANT ALL ON bench TO client;
+CREATE TABLE direct_write (id bigint PRIMARY KEY);
+GRANT ALL ON direct_write TO client;
 SQL
     for n in 1 2 3; do [ $n = "$2" ] || "$script" clone $n "$2" "$HOST"; done
     ;;
@@ -228,7 +231,7 @@ SQL
       ssh-keygen -q -t ed25519 -N '' -f "$THREE_REGIONS/ssh"
       printf '%s\n' "root:x:0:0::$THREE_REGIONS:/bin/bash" "bench:x:65534:65534::$THREE_REGIONS:/bin/bash" >"$THREE_REGIONS/passwd"
       mount --bind "$THREE_REGIONS/passwd" /etc/passwd
-      cp "$repository/modules/failover/src/main/bash/rejoin.sh" "$THREE_REGIONS/"
+      cp "$repository/modules/failover/target/scripts/rejoin.sh" "$THREE_REGIONS/"
     fi
     printf '%s=%q\n' DATA "$DATA/cluster2" BIN "$(dirname "$(readlink -f "$(command -v initdb)")")" REWIND user=postgres \
       REPLICATION "user=replicator password=$PGPASSWORD sslmode=require" >"$DATA/rejoin.conf"

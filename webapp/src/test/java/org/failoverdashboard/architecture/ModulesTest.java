@@ -1,5 +1,7 @@
 package org.failoverdashboard.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
@@ -7,6 +9,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +18,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathFactory;
+import org.failoverdashboard.core.domain.CandidateSelector;
+import org.failoverdashboard.core.domain.OperationBlockers;
+import org.failoverdashboard.core.domain.RuleTable;
+import org.failoverdashboard.core.readiness.VerdictRules;
+import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
+import org.failoverdashboard.regions.domain.PolicyValidator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +33,16 @@ import org.w3c.dom.Document;
 final class ModulesTest {
   private static final JavaClasses PRODUCT_CLASSES = ProductClasses.classes();
   private static final String ROOT_PACKAGE = "org.failoverdashboard.";
+
+  /** Pure functions that other modules call to replay or explain a decision. */
+  private static final DescribedPredicate<JavaClass> SHARED_RULES =
+      belongToAnyOf(
+          RuleTable.class,
+          VerdictRules.class,
+          CandidateSelector.class,
+          OperationBlockers.class,
+          ClusterDiagnoser.class,
+          PolicyValidator.class);
 
   @Test
   void everyModuleIsScanned() {
@@ -53,7 +73,22 @@ final class ModulesTest {
         .should()
         .dependOnClassesThat(
             resideInAPackage(modulePackage)
-                .and(resideOutsideOfPackage(ROOT_PACKAGE + module + ".api..")))
+                .and(resideOutsideOfPackage(ROOT_PACKAGE + module + ".api.."))
+                .and(not(SHARED_RULES)))
+        .check(PRODUCT_CLASSES);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"regions", "access", "monitoring", "core", "failover", "history", "alerting"})
+  void apiDoesNotDependOnItsImplementation(String module) {
+    String apiPackage = ROOT_PACKAGE + module + ".api..";
+    noClasses()
+        .that()
+        .resideInAPackage(apiPackage)
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage(ROOT_PACKAGE + module + "..").and(resideOutsideOfPackage(apiPackage)))
         .check(PRODUCT_CLASSES);
   }
 
@@ -66,7 +101,8 @@ final class ModulesTest {
         .should()
         .dependOnClassesThat(
             resideInAPackage(ROOT_PACKAGE + "core..")
-                .and(resideOutsideOfPackage(ROOT_PACKAGE + "core.api..")))
+                .and(resideOutsideOfPackage(ROOT_PACKAGE + "core.api.."))
+                .and(not(SHARED_RULES)))
         .check(PRODUCT_CLASSES);
   }
 
@@ -129,6 +165,7 @@ final class ModulesTest {
                 "java.time..",
                 "java.util..",
                 "java.math..",
+                "com.fasterxml.jackson.annotation..",
                 "org.jspecify..",
                 ROOT_PACKAGE + "core..",
                 ROOT_PACKAGE + "common..",

@@ -72,8 +72,7 @@ class SettingsDocumentTest {
         String values = values(setting).isEmpty() ? "" : "# Values: " + values(setting) + "\n";
         example.append(
             "\n# %s\n%s# Default: %s\n#%s=\n"
-                .formatted(
-                    setting.description(), values, defaultValue(setting), setting.standardName())
+                .formatted(setting.description(), values, defaultValue(setting), setting.variable())
                 .replace("`", ""));
       }
     }
@@ -87,7 +86,7 @@ class SettingsDocumentTest {
       table.append(
           "| `%s` | %s | %s | %s |\n"
               .formatted(
-                  setting.standardName(),
+                  setting.variable(),
                   // Separate code spans let a long list wrap.
                   defaultValue(setting).replace(",", "`, `"),
                   values(setting),

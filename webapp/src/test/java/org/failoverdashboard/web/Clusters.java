@@ -11,6 +11,7 @@ import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.web.live.status.DashboardState;
 import org.jspecify.annotations.Nullable;
 
 /** Views for tests: a cluster {@code orders} of {@code orders-1}, its primary, and others. */
@@ -77,5 +78,11 @@ public final class Clusters {
         SINCE,
         SINCE,
         null);
+  }
+
+  public static DashboardState emptyState() {
+    return new DashboardState(
+        "here", List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
+        List.of());
   }
 }

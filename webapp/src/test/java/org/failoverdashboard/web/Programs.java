@@ -3,13 +3,11 @@ package org.failoverdashboard.web;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
-import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.SqlClient;
@@ -29,41 +27,21 @@ public final class Programs {
   /** On ports that nobody has, without the data of an earlier start. */
   public static DashboardServerSettings freshSettings(
       Path directory, Map<String, String> environment) {
-    return settings(directory, environment, false);
+    return DashboardServerSettings.onFreePorts(REPOSITORY, directory, environment);
   }
 
-  /** On ports that nobody has, with the data that the directory holds. */
+  /** Returns settings with free ports that keep the data in the directory. */
   public static DashboardServerSettings settingsKeepingData(
       Path directory, Map<String, String> environment) {
-    return settings(directory, environment, true);
-  }
-
-  private static DashboardServerSettings settings(
-      Path directory, Map<String, String> environment, boolean keepData) {
     PortAllocator ports = PortAllocator.shared();
     return new DashboardServerSettings(
-        REPOSITORY,
-        directory,
-        ports.next(),
-        ports.next(),
-        tuneForSmallFleet(environment),
-        keepData);
+        REPOSITORY, directory, ports.next(), ports.next(), environment, true);
   }
 
   /** With a lab, on ports that nobody has. */
   public static LabDashboard.Options labOptions(Path directory, Map<String, String> environment) {
     PortAllocator ports = PortAllocator.shared();
-    return new LabDashboard.Options(
-        REPOSITORY, directory, ports.next(), ports.next(), tuneForSmallFleet(environment));
-  }
-
-  /** A control database that the test brings counts as large, with which a start takes longer. */
-  private static Map<String, String> tuneForSmallFleet(Map<String, String> environment) {
-    Map<String, String> tuned = new HashMap<>(environment);
-    if (environment.containsKey("FAILOVER_DB_HOST")) {
-      tuned.putIfAbsent(LibertyServer.TUNING_VARIABLE, "small");
-    }
-    return tuned;
+    return new LabDashboard.Options(REPOSITORY, directory, ports.next(), ports.next(), environment);
   }
 
   /** With the fastest profile's timeout, a busy machine would look like a failed primary. */

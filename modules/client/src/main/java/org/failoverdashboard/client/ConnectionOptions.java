@@ -6,17 +6,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import org.failoverdashboard.common.network.TrustedCertificates;
+import org.failoverdashboard.common.text.UnicodeText;
 import org.failoverdashboard.common.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -132,9 +130,7 @@ final class ConnectionOptions {
 
   private static String readKey(String file) {
     try (InputStream in = Files.newInputStream(Path.of(file))) {
-      // A key is ASCII, so dropping the byte order mark and zero bytes also decodes UTF-16.
-      return new String(in.readNBytes(MAX_KEY_BYTES), StandardCharsets.ISO_8859_1)
-          .replaceAll("^[\\xEF\\xBB\\xBF\\xFE\\xFF]+|\\x00", "");
+      return UnicodeText.decode(in.readNBytes(MAX_KEY_BYTES));
     } catch (IOException e) {
       throw ClientException.usage(
           file.startsWith("fdk_")
@@ -148,11 +144,8 @@ final class ConnectionOptions {
 
   private static SSLSocketFactory createSocketFactory(String file) {
     try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(
-          null, TrustedCertificates.of(Optional.of(Path.of(file))).getTrustManagers(), null);
-      return context.getSocketFactory();
-    } catch (IOException | GeneralSecurityException e) {
+      return TrustedCertificates.socketFactory(Optional.of(file));
+    } catch (IOException e) {
       throw ClientException.usage(
           "Cannot load CA certificates from "
               + file

@@ -160,7 +160,7 @@ class ChangeCommandsTest extends ClientFixture {
     for (String reason : List.of("@pom.xml", "${env:HOME}")) {
       run(0, "pause billing --until 2h -r " + reason);
       assertThat(requests.getFirst().body())
-          .isEqualTo("{'until':'2030-01-01T02:00:00Z','reason':'" + reason + "'}");
+          .isEqualTo("{'until':'2026-01-01T02:00:00Z','reason':'" + reason + "'}");
     }
   }
 

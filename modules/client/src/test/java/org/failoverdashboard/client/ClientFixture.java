@@ -12,8 +12,6 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -24,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.failoverdashboard.client.commands.ClientCommands;
-import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,25 +44,6 @@ abstract class ClientFixture {
   @Nullable String typedInput;
 
   private final Map<String, Deque<String>> responses = new ConcurrentHashMap<>();
-
-  private static final class SkippingTime implements Time {
-    private long nanos;
-
-    @Override
-    public Instant now() {
-      return Instant.parse("2030-01-01T00:00:00Z").plusNanos(nanos);
-    }
-
-    @Override
-    public long nanoTime() {
-      return nanos;
-    }
-
-    @Override
-    public void sleep(Duration duration) {
-      nanos += duration.toNanos();
-    }
-  }
 
   @BeforeEach
   void startServer() throws IOException {
@@ -125,7 +104,7 @@ abstract class ClientFixture {
             typedInput != null);
     ClientEnvironment environment =
         new ClientEnvironment(
-            settings, URI.create(url()), () -> Optional.of("local"), terminal, new SkippingTime());
+            settings, URI.create(url()), () -> Optional.of("local"), terminal, new ManualTime());
     int code =
         Cli.run(
             ClientCommands.ALL_COMMANDS,

@@ -29,7 +29,7 @@ final class ChartTest {
   /** Everything that a value can switch on. */
   private static final Map<String, String> ALL_VALUES =
       Map.ofEntries(
-          Map.entry("settings.FAILOVER_OBSERVER_REGION", "eu-central-1"),
+          Map.entry("settings.FAILOVER_INSTANCE_REGION", "eu-central-1"),
           Map.entry("tlsSecret", "dashboard-tls"),
           Map.entry("nodePasswordsSecret", "node-passwords"),
           Map.entry("caConfigMap", "authorities"),

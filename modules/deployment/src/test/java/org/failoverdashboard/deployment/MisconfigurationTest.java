@@ -69,7 +69,7 @@ final class MisconfigurationTest {
             "securityContext: {runAsNonRoot: true, runAsUser: 0, runAsGroup: 10001}"),
         new Rule(
             Part.CONTAINER,
-            "gets no more rights",
+            "allows no privilege escalation",
             spec ->
                 !spec.at("/securityContext/allowPrivilegeEscalation").asBoolean(true)
                     && !spec.at("/securityContext").has("privileged"),
@@ -122,7 +122,7 @@ final class MisconfigurationTest {
             "{resources: [services], verbs: ['*']}"),
         new Rule(
             Part.COMPOSE,
-            "runs with no rights",
+            "runs without privileges",
             spec ->
                 spec.path("read_only").asBoolean()
                     && spec.path("cap_drop").toString().equals("[\"ALL\"]")

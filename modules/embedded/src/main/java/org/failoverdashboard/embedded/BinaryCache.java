@@ -13,7 +13,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +57,6 @@ public final class BinaryCache {
     URL url = BinaryCache.class.getClassLoader().getResource(resource);
     if (url == null) {
       throw new EmbeddedServerException(
-          Reason.UNPACK_FAILED,
           "No server binary was found for this platform (expected %s). Linux and macOS on amd64 or arm64 are supported. On those platforms, build and run Failover Dashboard as the same user, so that its libraries are readable."
               .formatted(resource));
     }
@@ -143,14 +141,10 @@ public final class BinaryCache {
     String message = String.valueOf(e.getMessage());
     if (message.contains("No space left")) {
       return new EmbeddedServerException(
-          Reason.DISK_FULL,
-          "The disk that holds " + cacheDirectory + " is full: free 100 MB and try again.",
-          e);
+          "The disk that holds " + cacheDirectory + " is full: free 100 MB and try again.", e);
     }
     return new EmbeddedServerException(
-        Reason.UNPACK_FAILED,
-        "Cannot unpack " + resource + " into " + cacheDirectory + ": " + message,
-        e);
+        "Cannot unpack " + resource + " into " + cacheDirectory + ": " + message, e);
   }
 
   /** Deletes the path with everything below it, where it exists. */

@@ -216,7 +216,7 @@ public final class DashboardServer implements AutoCloseable {
     }
     environment.put("FAILOVER_METRICS_PASSWORD", metricsPassword);
     // Distinguishes instances that share a control database.
-    environment.put("FAILOVER_OBSERVER", database != null ? "here" : Platform.hostName());
+    environment.put("FAILOVER_INSTANCE", database != null ? "here" : Platform.hostName());
     environment.put("FAILOVER_HISTORY_JOURNAL", settings.directory().resolve("journal").toString());
     if (database != null) {
       environment.putAll(ControlDatabaseRoles.variables(database.port(), secrets));

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
 /**
  * Checks free disk space in advance, because a server on a full disk may be unable to log why it
@@ -30,7 +29,6 @@ public final class DiskSpace {
     long availableMegabytes = freeMegabytes(directory);
     if (availableMegabytes < megabytes) {
       throw new EmbeddedServerException(
-          Reason.DISK_FULL,
           "%s needs about %d MB, but the disk that holds %s has %d MB left. Free some space, or use a directory on another disk."
               .formatted(purpose, megabytes, directory, availableMegabytes));
     }

@@ -7,7 +7,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
 /**
  * Runs initdb in a temporary directory and renames it, so that a crash never leaves a partial data
@@ -88,7 +87,6 @@ record Initdb(PostgresSettings settings) {
     Path parentDirectory = settings.dataDirectory().toAbsolutePath().getParent();
     if (parentDirectory != null && !settings.user().canEnter(parentDirectory)) {
       throw new EmbeddedServerException(
-          Reason.UNREACHABLE_DIRECTORY,
           "PostgreSQL cannot run as root, and other users cannot access %s. Choose a directory that all users can access, or run this command as a normal user."
               .formatted(parentDirectory));
     }

@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,8 +18,7 @@ import java.util.Base64;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.function.UnaryOperator;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import org.failoverdashboard.common.secrets.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +41,6 @@ public record InstallationSecrets(
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final String FILE_NAME = "secrets.properties";
   private static final int KEY_BYTES = 32;
-  private static final String HMAC_ALGORITHM = "HmacSHA256";
 
   /** Longer than any session, so that a key rotation signs out no user. */
   private static final Duration PREVIOUS_KEY_RETENTION = Duration.ofDays(1);
@@ -244,14 +241,8 @@ public record InstallationSecrets(
   }
 
   static String derive(String controlPassword, String role) {
-    try {
-      Mac mac = Mac.getInstance(HMAC_ALGORITHM);
-      mac.init(new SecretKeySpec(controlPassword.getBytes(StandardCharsets.UTF_8), HMAC_ALGORITHM));
-      byte[] digest = mac.doFinal(role.getBytes(StandardCharsets.UTF_8));
-      return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("The Java runtime does not support " + HMAC_ALGORITHM, e);
-    }
+    byte[] digest = Sha256.hmac(controlPassword.getBytes(StandardCharsets.UTF_8), role);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
   }
 
   private static String randomText(int bytes, Base64.Encoder encoder) {

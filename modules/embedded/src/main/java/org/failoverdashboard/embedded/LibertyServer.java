@@ -22,7 +22,6 @@ import org.failoverdashboard.common.ExitCodes;
 import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -424,7 +423,7 @@ public final class LibertyServer implements AutoCloseable {
           "%s is %d, which only root may open. Choose port 1024 or higher, or set AmbientCapabilities=CAP_NET_BIND_SERVICE for the service (docs/getting-started/installation.md)."
               .formatted(variable, port));
     }
-    throw new EmbeddedServerException(Reason.PORT_TAKEN, PortOwner.inUseMessage(port, variable));
+    throw new EmbeddedServerException(PortOwner.inUseMessage(port, variable));
   }
 
   /** Returns the bind error, or an empty string if the address is available. */
@@ -462,7 +461,6 @@ public final class LibertyServer implements AutoCloseable {
 
   private EmbeddedServerException diskFullError(String summary) {
     return new EmbeddedServerException(
-        Reason.DISK_FULL,
         "%s: the disk that holds %s is full. Free about 1 GB and try again."
             .formatted(summary, settings.outputDirectory()));
   }

@@ -76,7 +76,7 @@ public final class Platform {
       return InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException e) {
       throw new EmbeddedServerException(
-          "Cannot determine the host name. Set FAILOVER_OBSERVER to a name for this instance.", e);
+          "Cannot determine the host name. Set FAILOVER_INSTANCE to a name for this instance.", e);
     }
   }
 

@@ -3,7 +3,6 @@ package org.failoverdashboard.embedded;
 import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
 /** Translates failures of an embedded PostgreSQL server into actionable error messages. */
 final class PostgresFailures {
@@ -32,7 +31,6 @@ final class PostgresFailures {
     }
     if (message.contains("No space left on device")) {
       return new EmbeddedServerException(
-          Reason.DISK_FULL,
           "%s: the disk that holds %s is full. Free some space."
               .formatted(summary, settings.dataDirectory()),
           e);

@@ -14,7 +14,6 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.jdbc.PasswordProtection;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -153,7 +152,6 @@ public final class PostgresServer implements AutoCloseable {
     postmaster.signal(mode.signal);
     if (!postmaster.awaitExit(STOP_TIMEOUT)) {
       throw new EmbeddedServerException(
-          Reason.NOT_STOPPED,
           "PostgreSQL %s did not stop within %s s."
               .formatted(settings.name(), STOP_TIMEOUT.toSeconds()));
     }
@@ -302,7 +300,6 @@ public final class PostgresServer implements AutoCloseable {
     }
     if (isPostgres(pid.get())) {
       throw new EmbeddedServerException(
-          Reason.ALREADY_RUNNING,
           "PostgreSQL (process %s) is already running in %s. Stop it first, or use another directory."
               .formatted(pid.get(), dataDirectory()));
     }

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.RedisSettings.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +66,7 @@ public final class RedisServer implements AutoCloseable {
     }
     child.signal(Signal.TERM);
     if (!child.awaitExit(SERVER_TIMEOUT)) {
-      throw new EmbeddedServerException(Reason.NOT_STOPPED, "Redis did not stop within 30 s.");
+      throw new EmbeddedServerException("Redis did not stop within 30 s.");
     }
   }
 

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Map;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
@@ -50,14 +50,14 @@ class ControlDatabaseHandleIT {
     PostgresServer server = DashboardServer.database(settings(Map.of()), secrets, TIME);
     server.start();
     try (Connection connection = server.connect("postgres")) {
-      execute(
+      Sql.execute(
           connection,
           "create role failover login password '" + secrets.controlPassword() + "'",
           "create database failover owner failover");
     }
     try (Connection connection =
         server.connect("failover", "failover", secrets.controlPassword())) {
-      execute(connection, "create table made_before ()");
+      Sql.execute(connection, "create table made_before ()");
     }
 
     new ControlDatabaseRoles(server, secrets).prepare();
@@ -66,20 +66,14 @@ class ControlDatabaseHandleIT {
     String runtimePassword = secrets.passwordOf("failover");
     assertThat(runtimePassword).isNotEqualTo(secrets.controlPassword());
     try (Connection connection = server.connect("failover", "failover", runtimePassword)) {
-      assertThatThrownBy(() -> execute(connection, "drop table made_before"))
+      assertThatThrownBy(() -> Sql.execute(connection, "drop table made_before"))
           .hasMessageContaining("must be owner");
     }
     String owner = secrets.passwordOf("failover_owner");
     try (Connection connection = server.connect("failover", "failover_owner", owner)) {
-      execute(connection, "drop table made_before", "create table made_since ()");
+      Sql.execute(connection, "drop table made_before", "create table made_since ()");
     }
     server.stop(StopMode.FAST);
-  }
-
-  private static void execute(Connection connection, String... statements) throws SQLException {
-    for (String sql : statements) {
-      connection.createStatement().execute(sql);
-    }
   }
 
   @Test
@@ -112,12 +106,7 @@ class ControlDatabaseHandleIT {
   }
 
   private static int port(ControlDatabaseHandle control) throws SQLException {
-    try (Connection connection = control.dataSource().getConnection();
-        ResultSet row =
-            connection.createStatement().executeQuery("select current_setting('port')::int")) {
-      row.next();
-      return row.getInt(1);
-    }
+    return Sql.one(control.dataSource(), "show port", row -> row.getInt(1));
   }
 
   private DashboardServerSettings settings(Map<String, String> environment) {

@@ -142,7 +142,9 @@ final class DashboardServerTest {
 
   private String readReportedSettings(DashboardServer dashboardServer) throws IOException {
     dashboardServer.awaitUsable();
-    assertThat(dashboardServer.liberty().isRunning()).as("it works without what is away").isTrue();
+    assertThat(dashboardServer.liberty().isRunning())
+        .as("it runs without the unavailable dependency")
+        .isTrue();
     return Files.readString(home.resolve("data/liberty/told"));
   }
 
@@ -150,7 +152,7 @@ final class DashboardServerTest {
   void instancesSharingControlDatabaseAreNamedAfterTheirHosts() throws IOException {
     try (DashboardServer dashboardServer = start()) {
       assertThat(readReportedSettings(dashboardServer))
-          .contains("FAILOVER_OBSERVER=" + Platform.hostName());
+          .contains("FAILOVER_INSTANCE=" + Platform.hostName());
     }
   }
 
@@ -214,7 +216,7 @@ final class DashboardServerTest {
   void rejectsNonLocalListenAddress() {
     variables.put("FAILOVER_HTTP_HOST", "192.0.2.1");
     assertThatCode(() -> start().kill())
-        .as("an observer watches all the same")
+        .as("an instance monitors regardless")
         .doesNotThrowAnyException();
 
     variables.keySet().retainAll(Set.of("FAILOVER_HTTP_HOST"));
@@ -263,11 +265,11 @@ final class DashboardServerTest {
   @Test
   void reportsControlDatabaseError() {
     variables.put("HEALTH", "{'control_database':'FAILED'}".replace('\'', '"'));
-    variables.put("SAYS", "Control database FAILED: no rights\nand something else");
+    variables.put("SAYS", "Control database FAILED: no privileges\nand something else");
 
     try (DashboardServer dashboardServer = start()) {
       assertThat(dashboardServer.awaitUsable()).isFalse();
-      assertThat(dashboardServer.liberty().controlDatabaseError()).isEqualTo("no rights");
+      assertThat(dashboardServer.liberty().controlDatabaseError()).isEqualTo("no privileges");
     }
   }
 

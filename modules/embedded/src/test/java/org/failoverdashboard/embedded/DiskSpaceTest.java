@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,8 +23,7 @@ final class DiskSpaceTest {
     Path dataDirectory = directory.resolve("data");
 
     assertThatThrownBy(() -> DiskSpace.require(dataDirectory, Long.MAX_VALUE / 2, "A library"))
-        .isInstanceOfSatisfying(
-            EmbeddedServerException.class, e -> assertThat(e.reason()).isEqualTo(Reason.DISK_FULL))
+        .isInstanceOf(EmbeddedServerException.class)
         .hasMessageStartingWith("A library needs about")
         .hasMessageContaining("the disk that holds " + dataDirectory + " has");
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.junit.jupiter.api.Test;
 
 class PostgresFailuresTest {
@@ -16,13 +15,12 @@ class PostgresFailuresTest {
   void distinguishesSharedMemoryErrorFromFullDisk() {
     EmbeddedServerException sharedMemoryFailure =
         failure("Failed system call was shmget(key=1, size=56, 03600): No space left on device");
-    assertThat(sharedMemoryFailure.reason()).isEqualTo(Reason.NOT_STARTED);
     assertThat(sharedMemoryFailure)
         .hasMessageContaining("shared memory")
         .hasMessageContaining("ipcrm");
 
-    assertThat(failure("could not extend file: No space left on device").reason())
-        .isEqualTo(Reason.DISK_FULL);
+    assertThat(failure("could not extend file: No space left on device"))
+        .hasMessageContaining("is full");
   }
 
   private static EmbeddedServerException failure(String message) {

@@ -10,13 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +46,7 @@ class PostgresServerIT {
   void keepsDataAfterHostIsKilled(ProcessUser user) throws SQLException {
     try (PostgresServer server = server(settings().as(user))) {
       server.start();
-      execute(server, "CREATE TABLE kept AS SELECT 42 AS answer");
+      Sql.execute(server.dataSource(), "CREATE TABLE kept AS SELECT 42 AS answer");
       server.killHost();
       assertThat(server.isRunning()).isFalse();
       server.start();
@@ -63,7 +61,7 @@ class PostgresServerIT {
     PostgresSettings settings = settings();
     try (PostgresServer server = server(settings)) {
       server.start();
-      execute(server, "CREATE TABLE kept AS SELECT 42 AS answer");
+      Sql.execute(server.dataSource(), "CREATE TABLE kept AS SELECT 42 AS answer");
     }
     try (PostgresServer server = server(settings.with(Map.of("work_mem", "5MB")))) {
       server.start();
@@ -110,7 +108,8 @@ class PostgresServerIT {
       try (Connection connection = server.connect("postgres")) {
         connection.setNetworkTimeout(Runnable::run, 200);
         server.pause();
-        assertThatThrownBy(() -> query(connection, "SELECT 1")).isInstanceOf(SQLException.class);
+        assertThatThrownBy(() -> Sql.execute(connection, "SELECT 1"))
+            .isInstanceOf(SQLException.class);
       }
       server.resume();
       assertThat(query(server, "SELECT 1")).isEqualTo("1");
@@ -135,10 +134,7 @@ class PostgresServerIT {
     try (PostgresServer first = server(settings);
         PostgresServer second = server(settings)) {
       first.start();
-      assertThatThrownBy(second::start)
-          .isInstanceOfSatisfying(
-              EmbeddedServerException.class,
-              e -> assertThat(e.reason()).isEqualTo(Reason.ALREADY_RUNNING));
+      assertThatThrownBy(second::start).hasMessageContaining("is already running");
     }
   }
 
@@ -197,24 +193,7 @@ class PostgresServerIT {
     return new PostgresServer(settings, new SystemTime());
   }
 
-  private static void execute(PostgresServer server, String command) throws SQLException {
-    try (Connection connection = server.connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute(command);
-    }
-  }
-
   private static String query(PostgresServer server, String sql) throws SQLException {
-    try (Connection connection = server.connect("postgres")) {
-      return query(connection, sql);
-    }
-  }
-
-  private static String query(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      row.next();
-      return row.getString(1);
-    }
+    return Sql.one(server.dataSource(), sql, row -> row.getString(1));
   }
 }

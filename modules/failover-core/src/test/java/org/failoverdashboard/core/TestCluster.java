@@ -102,7 +102,12 @@ public final class TestCluster {
 
   /** All standbys are streaming, and every node is at position 1000. */
   public static TestCluster healthy() {
-    return new TestCluster().writes("alpha", 1000).streams("beta", 1000).streams("gamma", 1000);
+    return new TestCluster().allStream();
+  }
+
+  /** Observes every node at position 1000, with the settings that were chosen so far. */
+  public TestCluster allStream() {
+    return writes("alpha", 1000).streams("beta", 1000).streams("gamma", 1000);
   }
 
   /** The primary refuses connections, and both standbys have lost it. */
@@ -114,12 +119,20 @@ public final class TestCluster {
   public static TestCluster deadPrimary(String standbyNames) {
     return new TestCluster()
         .standbyNames(standbyNames)
-        .writes("alpha", 1000)
-        .streams("beta", 1000)
-        .streams("gamma", 1000)
+        .allStream()
         .refuses("alpha")
         .receivesNothing("beta", 1000)
         .receivesNothing("gamma", 1000);
+  }
+
+  /** Beta replaced the dead primary at position 1000, and has written to 2000 on timeline 2. */
+  public static TestCluster failedOver() {
+    return healthy()
+        .withPrimary("beta")
+        .writes("beta", 2000, 2)
+        .withHistory("beta", 2, "1\t0/3E8\t")
+        .refuses("alpha")
+        .withHistory("gamma", 1, "");
   }
 
   /** Beta was detached by a failover whose record was lost. */
@@ -233,7 +246,7 @@ public final class TestCluster {
   public TestCluster failoverRequestedTo(@Nullable String target, String... overrides) {
     NodeId id = target == null ? null : node(target).id();
     failoverRequest =
-        new ManualFailoverRequest(Actor.person("ops"), "because I say so", id, Set.of(overrides));
+        new ManualFailoverRequest(Actor.user("ops"), "because I say so", id, Set.of(overrides));
     decisionContext = decisionContext.withRequest(failoverRequest);
     return this;
   }

@@ -42,7 +42,7 @@ public record Enrollment(
   private static final int CONNECT_ATTEMPTS = 10;
 
   /**
-   * @param preview asks only for the settings; release 0.2.0 ignores it and admits the host
+   * @param preview asks only for the settings
    */
   record Application(
       Member member, String secret, Heartbeat.Installation installation, boolean preview) {}
@@ -105,13 +105,10 @@ public record Enrollment(
       throws IOException, InterruptedException {
     MemberKeys keys = prepare();
     Member self = member(keys.fingerprints());
-    Admission admission =
+    Admission preview =
         apply(token, keys, new Application(self, token.secret(), installation, true));
-    Map<String, String> settings = admission.settings();
-    if (settings != null) {
-      admission =
-          apply(token, keys, new Application(self, token.secret(), adopt.apply(settings), false));
-    }
+    Heartbeat.Installation adopted = adopt.apply(Objects.requireNonNull(preview.settings()));
+    Admission admission = apply(token, keys, new Application(self, token.secret(), adopted, false));
     InstallationSecrets secrets = Objects.requireNonNull(admission.secrets());
     if (InstallationSecrets.existIn(dataDirectory)
         && !InstallationSecrets.in(dataDirectory).equals(secrets)) {
@@ -169,7 +166,7 @@ public record Enrollment(
     Path target = GroupFiles.in(dataDirectory).root();
     setAside(target);
     FileOperations.moveDurably(staging().root(), target);
-    // An earlier release would otherwise run it as a second installation.
+    // The group has its own copy of this data, and nothing may run it as a second installation.
     setAside(dataDirectory.resolve("control"));
   }
 

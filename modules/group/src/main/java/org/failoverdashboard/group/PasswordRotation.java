@@ -116,8 +116,7 @@ public final class PasswordRotation {
 
   /** New logins fail until their member notices the change, so it waits for running operations. */
   private static boolean mayChange(GroupView view) {
-    return view.allAreUpgraded()
-        && view.allKnowState()
+    return view.allKnowState()
         && view.hasWritablePrimary()
         && view.state().memberIds().stream()
             .allMatch(it -> view.has(it, Role.PRIMARY) || view.has(it, Role.STANDBY))

@@ -73,7 +73,7 @@ record RequestHandler(
           channel.respond(true);
         }
         case DATABASE, REPLICATION, REDIS ->
-            router.serve(channel, request, PrimaryRouter.Ticket.parse(argument), peer);
+            router.serve(channel, request, Json.read(argument, PrimaryRouter.Ticket.class), peer);
       }
     } catch (GroupException | EmbeddedServerException refusal) {
       channel.refuse(String.valueOf(refusal.getMessage()));

@@ -25,8 +25,8 @@ import org.failoverdashboard.group.network.Channel;
 import org.failoverdashboard.group.network.MemberKeys;
 import org.failoverdashboard.group.network.PrimaryRouter;
 import org.failoverdashboard.group.network.Request;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("group")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GroupFaultsIT {
-  private final LocalGroup group = new LocalGroup();
+  @AutoClose private final LocalGroup group = new LocalGroup();
 
   @BeforeAll
   void formGroup() throws Exception {
@@ -55,11 +55,6 @@ class GroupFaultsIT {
     }
     group.awaitProtection();
     group.log.clear();
-  }
-
-  @AfterAll
-  void stop() {
-    group.close();
   }
 
   @Test
@@ -93,6 +88,7 @@ class GroupFaultsIT {
   }
 
   @Test
+  @Tag("smoke")
   void electsTheStandbyThatHasTheLastCommit() throws Exception {
     List<String> standbys = group.standbys();
     group.kill(standbys.getFirst());

@@ -24,18 +24,13 @@ import org.failoverdashboard.group.network.Channel;
 import org.failoverdashboard.group.network.MemberKeys;
 import org.failoverdashboard.group.network.PinnedKeys;
 import org.failoverdashboard.group.network.Request;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("group")
 class MembershipIT {
-  private final LocalGroup group = new LocalGroup();
-
-  @AfterEach
-  void stop() {
-    group.close();
-  }
+  @AutoClose private final LocalGroup group = new LocalGroup();
 
   @Test
   void growsToThreeMembersAndReplacesTheFirst() throws Exception {

@@ -17,7 +17,7 @@ import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.group.database.InstalledPostgres;
 import org.failoverdashboard.group.database.SuperuserLogin;
 import org.failoverdashboard.group.domain.Heartbeat;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the members' rotation steps by hand, to lose a member between any two of them. */
 @Tag("group")
 class PasswordRotationIT {
-  private final LocalGroup group = new LocalGroup();
+  @AutoClose private final LocalGroup group = new LocalGroup();
 
   private record MergedSecrets(Path directory, Heartbeat.Installation installation)
       implements GroupMember.Instance {
@@ -56,11 +56,6 @@ class PasswordRotationIT {
     group.awaitProtection();
   }
 
-  @AfterEach
-  void stop() {
-    group.close();
-  }
-
   @Test
   void completesAfterTheLossOfAMemberAtEachStep() throws Exception {
     String first = secrets("a").controlPassword();
@@ -76,6 +71,26 @@ class PasswordRotationIT {
     assertThatThrownBy(() -> DriverManager.getConnection(url, "postgres", first).close())
         .hasMessageContaining("password authentication failed");
     assertThat(group.log).noneMatch(it -> it.contains("password authentication failed"));
+  }
+
+  /** Release 0.2.0 stored no history, and logged the password. */
+  @Test
+  void replacesAPasswordWithoutAHistory() throws Exception {
+    String logged = secrets("a").controlPassword();
+    for (String name : group.running.keySet()) {
+      Path file = group.files(name).dataDirectory().resolve("secrets.properties");
+      Files.writeString(
+          file, Files.readString(file).replaceFirst("control.password.history=.*", ""));
+    }
+
+    Eventually.holds(
+        "a new password on every member",
+        () -> {
+          group.running.keySet().forEach(this::step);
+          return group.running.keySet().stream()
+              .noneMatch(it -> secrets(it).controlPassword().equals(logged));
+        });
+    group.awaitCommits();
   }
 
   /** Each member has begun a rotation of its own. */

@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.embedded.FileOperations;
 import org.failoverdashboard.fixtures.Eventually;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("group")
 class RecoveryIT {
-  private final LocalGroup group = new LocalGroup();
+  @AutoClose private final LocalGroup group = new LocalGroup();
 
   @BeforeEach
   void formGroup() throws Exception {
@@ -22,11 +22,6 @@ class RecoveryIT {
     group.join("b", token);
     group.join("c", group.invite("a"));
     group.awaitProtection();
-  }
-
-  @AfterEach
-  void stop() {
-    group.close();
   }
 
   @Test

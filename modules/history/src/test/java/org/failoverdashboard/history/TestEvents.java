@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import org.failoverdashboard.common.StoredNames;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
@@ -37,11 +38,17 @@ public final class TestEvents {
     return new DomainEvent(
         nextId(),
         "cluster:orders",
-        "incident." + phase.name().toLowerCase(Locale.ROOT),
+        "incident." + StoredNames.of(phase).toLowerCase(Locale.ROOT),
         START_TIME.plusNanos((long) (elapsedMs * 1e6)),
         Actor.rule("primary-dead"),
         incident,
         "The reason for " + phase,
         payload);
+  }
+
+  public DomainEvent userEvent(
+      String user, String type, String reason, Map<String, Object> payload) {
+    return new DomainEvent(
+        nextId(), "cluster:orders", type, START_TIME, Actor.user(user), null, reason, payload);
   }
 }

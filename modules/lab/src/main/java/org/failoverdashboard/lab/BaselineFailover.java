@@ -33,37 +33,26 @@ public final class BaselineFailover {
     this.time = time;
   }
 
-  /**
-   * The times since the start, in ms.
-   *
-   * @param detected the primary's session has ended and a new one was refused
-   * @param promoted the new primary has left recovery
-   * @param written it has acknowledged a synchronous commit
-   */
-  public record Moments(double detected, double promoted, double written) {}
-
   /** Kills and replaces the primary of a three-node cluster. The caller rejoins it. */
-  public Moments failOver(LabNode primary) throws SQLException, InterruptedException {
+  public void failOver(LabNode primary) throws SQLException, InterruptedException {
     try (Connection session = openConnection(primary)) {
       Thread killThread = Thread.ofVirtual().unstarted(primary.server()::killHost);
-      Moments moments =
-          replacePrimary(
-              primary,
-              () -> {
-                killThread.start();
-                awaitPrimaryDown(session, primary);
-              });
+      replacePrimary(
+          primary,
+          () -> {
+            killThread.start();
+            awaitPrimaryDown(session, primary);
+          });
       killThread.join();
-      return moments;
     }
   }
 
   /**
    * Makes the primary read-only, disconnects its clients and replaces it. The caller rejoins it.
    */
-  public Moments switchOver(LabNode primary) throws SQLException, InterruptedException {
+  public void switchOver(LabNode primary) throws SQLException, InterruptedException {
     try (Connection session = openConnection(primary)) {
-      return replacePrimary(
+      replacePrimary(
           primary,
           () -> {
             AlterSystem.writeAndReload(session, "default_transaction_read_only", "on");
@@ -74,27 +63,23 @@ public final class BaselineFailover {
     }
   }
 
-  private Moments replacePrimary(LabNode primary, Work stopWrites)
+  private void replacePrimary(LabNode primary, Work stopWrites)
       throws SQLException, InterruptedException {
     List<LabNode> standbys = cluster.nodes().stream().filter(node -> node != primary).toList();
     try (Standby firstStandby = new Standby(standbys.getFirst());
         Standby second = new Standby(standbys.getLast())) {
-      long startNanos = time.nanoTime();
       stopWrites.run();
-      double detectedMs = millisSince(startNanos);
       runInParallel(firstStandby::detach, second::detach);
       Standby leadingStandby =
           firstStandby.receivedLsn.compareTo(second.receivedLsn) >= 0 ? firstStandby : second;
       Standby laggingStandby = leadingStandby == firstStandby ? second : firstStandby;
       Sql.execute(leadingStandby.controlConnection, "select pg_promote(false)");
       awaitCondition(leadingStandby.controlConnection, "not pg_is_in_recovery()");
-      double promotedMs = millisSince(startNanos);
       AlterSystem.writeAndReload(
           laggingStandby.controlConnection,
           "primary_conninfo",
           cluster.conninfo(laggingStandby.node, leadingStandby.node));
       leadingStandby.writer.commit(time.now().toEpochMilli(), time.now());
-      return new Moments(detectedMs, promotedMs, millisSince(startNanos));
     }
   }
 
@@ -129,10 +114,6 @@ public final class BaselineFailover {
       writer.close();
       controlConnection.close();
     }
-  }
-
-  private double millisSince(long nanoTime) {
-    return (time.nanoTime() - nanoTime) / 1e6;
   }
 
   private Connection openConnection(LabNode node) throws SQLException {

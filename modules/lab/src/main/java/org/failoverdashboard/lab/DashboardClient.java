@@ -2,6 +2,7 @@ package org.failoverdashboard.lab;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -55,6 +56,15 @@ public final class DashboardClient {
     return requireSuccess("GET", path, exchange(requestBuilder(path).GET()));
   }
 
+  /** Like {@link #get}, but returns a missing node if the request fails. */
+  public JsonNode find(String path) {
+    try {
+      return get(path);
+    } catch (LabException _) {
+      return MissingNode.getInstance();
+    }
+  }
+
   /**
    * Posts a YAML document.
    *
@@ -71,11 +81,7 @@ public final class DashboardClient {
 
   /** Sends a JSON document and returns what came back, whatever the status. */
   public Answer send(String method, String path, String json) {
-    return exchange(
-        requestBuilder(path)
-            .header("Accept", "application/json")
-            .header("Content-Type", "application/json")
-            .method(method, BodyPublishers.ofString(json)));
+    return exchange(jsonRequest(method, path, json));
   }
 
   /** Puts a JSON document in the place of the version that was seen. */
@@ -85,12 +91,14 @@ public final class DashboardClient {
 
   /** Sends a request that applies only to the given version. */
   public Answer sendIfMatch(String method, String path, String version, String json) {
-    return exchange(
-        requestBuilder(path)
-            .header("Accept", "application/json")
-            .header("Content-Type", "application/json")
-            .header("If-Match", version)
-            .method(method, BodyPublishers.ofString(json)));
+    return exchange(jsonRequest(method, path, json).header("If-Match", version));
+  }
+
+  private HttpRequest.Builder jsonRequest(String method, String path, String json) {
+    return requestBuilder(path)
+        .header("Accept", "application/json")
+        .header("Content-Type", "application/json")
+        .method(method, BodyPublishers.ofString(json));
   }
 
   private HttpRequest.Builder requestBuilder(String path) {

@@ -1,24 +1,21 @@
 package org.failoverdashboard.lab;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.text.Resources;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.DiskSpace;
 import org.failoverdashboard.embedded.EmbeddedServerException;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
@@ -84,7 +81,7 @@ public final class LabCluster implements AutoCloseable {
 
   /** Another program took a port between its choice and its use. */
   private static boolean isPortConflict(RuntimeException e) {
-    return e instanceof EmbeddedServerException server && server.reason() == Reason.PORT_TAKEN;
+    return e instanceof EmbeddedServerException server && server.isPortTaken();
   }
 
   public String name() {
@@ -247,20 +244,13 @@ public final class LabCluster implements AutoCloseable {
     }
   }
 
-  private static String rolesScript() throws IOException {
-    try (InputStream script =
-        Objects.requireNonNull(NodeSetupScript.class.getResourceAsStream("roles.sql"))) {
-      return new String(script.readAllBytes(), StandardCharsets.UTF_8);
-    }
-  }
-
-  private void createRolesAndTable(LabNode primary) throws SQLException, IOException {
+  private void createRolesAndTable(LabNode primary) throws SQLException {
     executeSql(
         primary,
         "postgres",
         "ALTER ROLE CURRENT_USER PASSWORD '%s'"
             .formatted(LabSecrets.fastScramSecret(secrets.superuser())),
-        rolesScript(),
+        Resources.text(NodeSetupScript.class, "roles.sql"),
         "CREATE ROLE failover LOGIN REPLICATION PASSWORD '%s' IN ROLE failover_act"
             .formatted(secrets.observer()),
         "CREATE ROLE writer LOGIN PASSWORD '%s'".formatted(secrets.writer()),

@@ -7,8 +7,6 @@ port=$(sed -n 's/^port=//p' "$here/lab-control.properties")
 token=$(sed -n 's/^token=//p' "$here/lab-control.properties")
 
 mode=${4:-rejoin}
-# Benchmarks also run older builds, which do not replace this placeholder.
-[ "$mode" != '{mode}' ] || mode=rejoin
 exec 3<>"/dev/tcp/127.0.0.1/$port"
 printf 'POST /%s?cluster=%s&node=%s&primary=%s HTTP/1.0\r\nAuthorization: Bearer %s\r\nContent-Length: 0\r\n\r\n' \
   "$mode" "$1" "$2" "$3" "$token" >&3

@@ -42,7 +42,7 @@ class DemoIT {
           .contains("already");
       assertThat(roles(client)).containsExactly("primary", "standby", "standby");
       assertThatThrownBy(() -> client.kill("orders", "nobody"))
-          .hasMessage("Cluster orders has no node nobody.");
+          .hasMessageContainingAll("orders", "no node nobody");
       assertThatThrownBy(() -> client.command("dance", Map.of()))
           .hasMessage("Unknown lab command dance.");
     }

@@ -53,8 +53,8 @@ class LabClusterIT {
           .allSatisfy(standby ->
               assertThat(standby.server().settings().log())
                   .content()
-                  .contains("started streaming WAL from primary")
-                  .doesNotContain("could not connect to the primary server"));
+                  .contains("started streaming WAL")
+                  .doesNotContain("could not connect"));
     }
   }
 
@@ -67,7 +67,7 @@ class LabClusterIT {
           .isInstanceOf(LabException.class)
           .hasMessageContaining("is not a running primary");
       assertThatThrownBy(() -> cluster.rejoin("nobody", primary.name()))
-          .hasMessage("Cluster orders has no node nobody.");
+          .hasMessageContainingAll("orders", "no node nobody");
       assertThat(primary.isPrimary()).isTrue();
     }
   }

@@ -3,8 +3,8 @@ package org.failoverdashboard.launcher;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
-import java.util.stream.Stream;
 import org.failoverdashboard.client.Cli;
+import org.failoverdashboard.common.errors.ExceptionCauses;
 
 /** Formats an exception as a command-line error message, with a remedy if one is known. */
 final class CliErrorFormatter {
@@ -14,7 +14,9 @@ final class CliErrorFormatter {
 
   static String format(RuntimeException failure) {
     String message = withCommandName(describeFailure(failure));
-    if (anyCauseMentions(failure, DISK_FULL_MESSAGE) && !message.contains("disk")) {
+    boolean diskFull =
+        ExceptionCauses.of(failure).anyMatch(it -> it.toString().contains(DISK_FULL_MESSAGE));
+    if (diskFull && !message.contains("disk")) {
       return message + "\nThe disk is full: free about 1 GB and try again.";
     }
     return message;
@@ -44,10 +46,5 @@ final class CliErrorFormatter {
       case AccessDeniedException file -> "you do not have permission to write " + file.getFile();
       default -> String.valueOf(cause.getMessage());
     };
-  }
-
-  private static boolean anyCauseMentions(Throwable failure, String text) {
-    return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
-        .anyMatch(cause -> String.valueOf(cause.getMessage()).contains(text));
   }
 }

@@ -68,8 +68,7 @@ public final class GroupSettings {
             !it.name().matches(".*_(FILE|DIRECTORY)") && !HookSettings.isSetting(it.variable()))
         .filter(it -> !MemberInstance.COMPARED_SETTINGS.contains(it))
         .collect(
-            Collectors.toMap(
-                Setting::standardName, it -> variables.getOrDefault(it.variable(), "")));
+            Collectors.toMap(Setting::variable, it -> variables.getOrDefault(it.variable(), "")));
   }
 
   /** Returns the received settings that this host does not set itself, in either form. */

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberInstance implements GroupMember.Instance {
   private static final Duration MAX_RESTART_DELAY = Duration.ofMinutes(1);
 
-  /** The settings that release 0.2.0 compares too. */
+  /** The settings that heartbeats carry apart from the other {@link GroupSettings}. */
   static final List<Setting> COMPARED_SETTINGS =
       List.of(Setting.SECRET_KEY, Setting.ADMIN_PASSWORD, Setting.REJOIN_COMMAND);
 

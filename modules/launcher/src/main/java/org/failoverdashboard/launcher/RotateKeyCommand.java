@@ -15,8 +15,8 @@ import org.failoverdashboard.embedded.Platform;
 import org.failoverdashboard.group.GroupClient;
 import org.failoverdashboard.group.GroupFiles;
 import org.failoverdashboard.group.domain.GroupView;
-import org.failoverdashboard.regions.api.secrets.SecretTools;
-import org.failoverdashboard.regions.api.secrets.SecretTools.KeyRotationResult;
+import org.failoverdashboard.regions.standalone.SecretTools;
+import org.failoverdashboard.regions.standalone.SecretTools.KeyRotationResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,9 +62,9 @@ final class RotateKeyCommand implements LauncherCommand {
   private static void rotatePasswords(GroupFiles group, CommandContext commandContext) {
     GroupClient client = new GroupClient(group);
     CliConsole console = commandContext.console();
-    if (!client.view().allAreUpgraded()) {
+    if (!client.view().allRespond()) {
       console.print(
-          "WARNING: The control database's passwords were not rotated, because a member is unavailable or not upgraded. Run the command again when all members run this release.");
+          "WARNING: The control database's passwords were not rotated, because a member is unavailable. Run the command again when all members run.");
       return;
     }
     client.sharePasswords(InstallationSecrets.in(group.dataDirectory()).withNextPassword());

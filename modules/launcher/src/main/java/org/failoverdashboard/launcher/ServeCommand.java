@@ -44,7 +44,7 @@ final class ServeCommand implements LauncherCommand {
                 serverVariables, commandContext.httpPort(), commandContext.httpsPort()));
     commandContext.warnAboutListenAddresses();
     Map<String, String> variables = new HashMap<>();
-    variables.put("FAILOVER_OBSERVER", Platform.hostName());
+    variables.put("FAILOVER_INSTANCE", Platform.hostName());
     variables.put("FAILOVER_HISTORY_JOURNAL", dataDirectory.resolve("journal").toString());
     variables.putAll(serverVariables);
     LibertySettings settings =

@@ -58,6 +58,18 @@ final class SettingsLoader {
   private static final List<String> LENIENT_PREFIXES = List.of("FAILOVER_OIDC_", "FAILOVER_LDAP_");
 
   /**
+   * The names up to release 0.3.0, which a stored {@code group.conf} may contain. Elsewhere they
+   * stop the start, because ignoring one would change the instance's identity or a limit.
+   */
+  private static final Map<String, String> RENAMED_SETTINGS =
+      Map.of(
+          "FAILOVER_OBSERVER", Setting.INSTANCE.variable(),
+          "FAILOVER_OBSERVER_REGION", Setting.INSTANCE_REGION.variable(),
+          "FAILOVER_LDAP_PEOPLE", Setting.LDAP_USERS.variable(),
+          "FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON", Setting.LIMITS_WEBSOCKETS_PER_USER.variable(),
+          "FAILOVER_GIVEN_PASSWORD_LIFE", Setting.TEMPORARY_PASSWORD_LIFETIME.variable());
+
+  /**
    * Matches the variables that Kubernetes injects for Services whose names begin with "failover"
    * (kubernetes.io, "Service", "Environment variables").
    */
@@ -92,9 +104,9 @@ final class SettingsLoader {
     Path file = confDirectory.resolve(CONFIG_FILE_NAME);
     if (!(unprivileged && isUnreadable(file))
         && (explicitDirectory != null || !Files.notExists(file))) {
-      settings.putAll(SettingAliases.resolve(readConfigFile(file, ConfigValues::parse)));
+      settings.putAll(readConfigFile(file, name -> name, ConfigValues::parse));
     }
-    settings.putAll(SettingAliases.resolve(variables));
+    settings.putAll(variables);
     int dataArgumentIndex = arguments.indexOf("--data") + 1;
     if (dataArgumentIndex > 0 && dataArgumentIndex < arguments.size()) {
       settings.put(DATA_VARIABLE, arguments.get(dataArgumentIndex));
@@ -102,14 +114,16 @@ final class SettingsLoader {
     Path dataDir = Path.of(settings.getOrDefault(DATA_VARIABLE, home.resolve("data").toString()));
     Path adminCenterFile = LibertyFiles.ownSettings(confDirectory, dataDir.resolve("liberty"));
     if (!(unprivileged && isUnreadable(adminCenterFile))) {
-      settings.putAll(SettingAliases.resolve(readAdminCenterSettings(adminCenterFile)));
+      settings.putAll(readAdminCenterSettings(adminCenterFile));
     }
     // Without FAILOVER_DATA, a checkout keeps its data in the user's home directory.
     Path groupFile = DataOption.configured(settings).resolve(GroupSettings.FILE_NAME);
     if (Files.isReadable(groupFile)) {
       // GroupSettings quotes every value and writes no comment after it, so none is ambiguous.
-      Map<String, String> groupSettings = readConfigFile(groupFile, ConfigValues::unquote);
-      settings.putAll(GroupSettings.missingFrom(settings, SettingAliases.resolve(groupSettings)));
+      Map<String, String> groupSettings =
+          readConfigFile(
+              groupFile, name -> RENAMED_SETTINGS.getOrDefault(name, name), ConfigValues::unquote);
+      settings.putAll(GroupSettings.missingFrom(settings, groupSettings));
     }
     settings.putAll(readSecretFiles(settings, unprivileged));
     return settings;
@@ -125,6 +139,11 @@ final class SettingsLoader {
 
   /** Rejects invalid values before anything is started or created. */
   static void validate(Map<String, String> variables) {
+    for (String name : RENAMED_SETTINGS.keySet()) {
+      if (!variables.getOrDefault(name, "").isBlank()) {
+        throw new LauncherException("Unknown setting " + name + "." + suggestName(name));
+      }
+    }
     try {
       new HookSettings(variables).requireExecutables();
       OutboundHttp.parse(
@@ -181,16 +200,16 @@ final class SettingsLoader {
   }
 
   private static String suggestName(String name) {
-    return NameSuggestions.nearest(
-            name,
-            Stream.concat(
-                SettingAliases.standardNames().stream(),
-                Setting.configurable().stream().map(Setting::variable)))
+    if (RENAMED_SETTINGS.containsKey(name)) {
+      return " Rename it to " + RENAMED_SETTINGS.get(name) + ".";
+    }
+    return NameSuggestions.nearest(name, Setting.configurable().stream().map(Setting::variable))
         .map(match -> " The closest match is " + match + ".")
         .orElse("");
   }
 
-  private static Map<String, String> readConfigFile(Path file, UnaryOperator<String> valueParser) {
+  private static Map<String, String> readConfigFile(
+      Path file, UnaryOperator<String> nameParser, UnaryOperator<String> valueParser) {
     Map<String, String> settings = new HashMap<>();
     List<String> lines = readLines(file, CONF_VARIABLE);
     for (int i = 0; i < lines.size(); i++) {
@@ -199,7 +218,7 @@ final class SettingsLoader {
         continue;
       }
       int separatorIndex = line.indexOf('=');
-      String settingName = line.substring(0, Math.max(0, separatorIndex)).strip();
+      String settingName = nameParser.apply(line.substring(0, Math.max(0, separatorIndex)).strip());
       if (!isAcceptedSetting(settingName)) {
         throw new LauncherException(
             "%s, line %d: %s docs/reference/configuration.md lists all settings."
@@ -288,7 +307,6 @@ final class SettingsLoader {
 
   private static boolean isKnownSetting(String name) {
     return KNOWN_SETTINGS.containsKey(name)
-        || SettingAliases.standardNames().contains(name)
         || HookSettings.isSetting(name)
         || name.startsWith(TELEMETRY_PREFIX)
         || secretNameFor(name) != null;
@@ -296,7 +314,7 @@ final class SettingsLoader {
 
   /** Whether a settings file may contain this name. */
   private static boolean isAcceptedSetting(String name) {
-    return isKnownSetting(name) || hasLenientPrefix(name);
+    return isKnownSetting(name) || (hasLenientPrefix(name) && !RENAMED_SETTINGS.containsKey(name));
   }
 
   private static boolean hasLenientPrefix(String name) {

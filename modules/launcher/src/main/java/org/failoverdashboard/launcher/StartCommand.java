@@ -25,7 +25,7 @@ import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.group.GroupFiles;
 import org.failoverdashboard.group.domain.GroupException;
 import org.failoverdashboard.launcher.backup.ControlDatabaseUpgrade;
-import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.failoverdashboard.regions.standalone.SecretTools;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.MigrationState;

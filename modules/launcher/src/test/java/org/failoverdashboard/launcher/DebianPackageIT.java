@@ -1,6 +1,5 @@
 package org.failoverdashboard.launcher;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +20,7 @@ import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.fixtures.deployment.Commands;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -87,12 +87,12 @@ final class DebianPackageIT {
         Files.isExecutable(systemdAnalyze),
         "The unit is not tried: there is no systemd-analyze here");
     String root = debianRoot.toString();
-    runOnHost("dpkg-deb", "--extract", ReleaseIT.releaseArtifact(".deb").toString(), root);
+    Commands.output("dpkg-deb", "--extract", ReleaseIT.releaseArtifact(".deb").toString(), root);
     // The targets that it names.
-    runOnHost("cp", "--recursive", "/usr/lib/systemd/system", root + "/usr/lib/systemd");
+    Commands.output("cp", "--recursive", "/usr/lib/systemd/system", root + "/usr/lib/systemd");
 
     assertThat(
-            runOnHost(
+            Commands.output(
                 systemdAnalyze.toString(),
                 "verify",
                 "--man=no",
@@ -150,7 +150,7 @@ final class DebianPackageIT {
     command.addAll(List.of("env", "HOME=/var/lib/" + NAME, "USER=" + user, "JOURNAL_STREAM=1:1"));
     command.add("JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1");
     command.addAll(List.of(readSetting(unit, "ExecStart").split(" ", -1)));
-    return startInChroot(command.toArray(String[]::new));
+    return inChroot(command.toArray(String[]::new)).start();
   }
 
   private static String readSetting(String file, String name) {
@@ -169,26 +169,16 @@ final class DebianPackageIT {
     }
   }
 
-  private void runAndCapture(String... command) throws IOException {
-    runAndCapture(startInChroot(command));
-  }
-
-  private static String runOnHost(String... command) throws IOException {
-    return runAndCapture(new ProcessBuilder(command).redirectErrorStream(true).start());
-  }
-
-  private static String runAndCapture(Process process) throws IOException {
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.onExit().join().exitValue()).as(output).isZero();
-    return output;
+  private void runAndCapture(String... command) {
+    Commands.output(inChroot(command));
   }
 
   /** With processes and mounts of its own, which end with it. */
-  private Process startInChroot(String... command) throws IOException {
+  private ProcessBuilder inChroot(String... command) {
     List<String> fullCommand = new ArrayList<>(List.of("unshare", "--mount", "--pid", "--fork"));
     fullCommand.addAll(List.of("--kill-child", "--root=" + debianRoot, "--wd=/", "--mount-proc"));
     fullCommand.addAll(List.of("env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin"));
     fullCommand.addAll(List.of(command));
-    return new ProcessBuilder(fullCommand).redirectErrorStream(true).start();
+    return new ProcessBuilder(fullCommand).redirectErrorStream(true);
   }
 }

@@ -3,30 +3,22 @@ package org.failoverdashboard.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.InstallationSecrets;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
-import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.fixtures.Eventually;
-import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.fixtures.deployment.Commands;
+import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.group.GroupFiles;
 import org.failoverdashboard.group.GroupLog;
 import org.failoverdashboard.group.GroupMember;
@@ -42,8 +34,9 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.RejoinScript;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.control.LabControlServer;
+import org.failoverdashboard.launcher.group.LauncherHosts;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,20 +46,13 @@ import org.junit.jupiter.api.Timeout;
  * Only the survivor, a, runs an instance.
  */
 @Tag("group")
-class EmergencyFailoverCommandIT {
-  private final Time time = new SystemTime();
-  private final Path directory = TempDirectories.passable("failover-emergency");
-  private final int httpPort = PortAllocator.shared().next();
-  private final int httpsPort = PortAllocator.shared().next();
-  private final Map<String, ChildProcess> running = new HashMap<>();
+class EmergencyFailoverCommandIT extends LauncherHosts {
+  private final Time time = deployment.time();
   private final LabCluster cluster =
-      LabCluster.start(
-          DemoTopology.orders(directory).withPostgresDefaults().withoutProxies(), time);
-  private final LabControlServer hosts =
-      LabControlServer.start(new Lab(List.of(cluster), time), directory, time);
+      deployment.own(
+          LabCluster.start(
+              DemoTopology.orders(directory).withPostgresDefaults().withoutProxies(), time));
   private final Path rejoinAllowed = directory.resolve("rejoin-allowed");
-  private final Map<String, String> settings = new HashMap<>();
-  private String standardInput = "";
   private int rows;
 
   /** A member without an instance. */
@@ -91,12 +77,13 @@ class EmergencyFailoverCommandIT {
     }
   }
 
-  @AfterEach
-  void stop() {
-    running.values().forEach(ChildProcess::killTree);
-    hosts.close();
-    cluster.close();
-    TempDirectories.delete(directory);
+  @BeforeEach
+  void configure() {
+    deployment.onClose(LabControlServer.start(new Lab(List.of(cluster), time), directory, time));
+    settings.put("SUDO_USER", "ann");
+    settings.put(
+        "FAILOVER_REJOIN_COMMAND",
+        "bash " + directory + "/delayed-rejoin.sh {cluster} {node} {primary} {mode}");
   }
 
   @Test
@@ -143,45 +130,39 @@ class EmergencyFailoverCommandIT {
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void worksAfterARestartWhileAnExternalControlDatabaseCannotCommit() throws Exception {
-    int port = PortAllocator.shared().next();
-    try (PostgresServer control =
-        new PostgresServer(
-            PostgresSettings.of("control", directory.resolve("control"), port, "secret"), time)) {
-      control.start();
-      settings.putAll(
-          Map.of(
-              "FAILOVER_DB_HOST",
-              "127.0.0.1",
-              "FAILOVER_DB_PORT",
-              "" + port,
-              "FAILOVER_DB_NAME",
-              "postgres",
-              "FAILOVER_DB_USER",
-              "postgres",
-              "FAILOVER_DB_PASSWORD",
-              "secret"));
-      start("a");
-      await("the secrets", () -> InstallationSecrets.existIn(directory.resolve("a")));
-      addCluster();
-      LabNode primary = writeThroughRouting();
-      SqlClient.on(control, "postgres")
-          .execute(
-              "alter system set synchronous_standby_names = 'lost'", "select pg_reload_conf()");
-      primary.server().killHost();
-      assertWritesFailPromptly();
-      restartSurvivor(primary);
+    PostgresServer control = deployment.startPostgres("control");
+    settings.putAll(
+        Map.of(
+            "FAILOVER_DB_HOST",
+            "127.0.0.1",
+            "FAILOVER_DB_PORT",
+            "" + control.port(),
+            "FAILOVER_DB_NAME",
+            "postgres",
+            "FAILOVER_DB_USER",
+            "postgres",
+            "FAILOVER_DB_PASSWORD",
+            Deployment.PASSWORD));
+    start("a", "start");
+    await("the secrets", () -> InstallationSecrets.existIn(directory.resolve("a")));
+    addCluster();
+    LabNode primary = writeThroughRouting();
+    SqlClient.on(control, "postgres")
+        .execute("alter system set synchronous_standby_names = 'lost'", "select pg_reload_conf()");
+    primary.server().killHost();
+    assertWritesFailPromptly();
+    restartSurvivor(primary);
 
-      String failover = "emergency-failover orders --reason lost --yes ";
-      run("a", 0, failover + find("--override \\S+", run("a", 3, failover)));
-      assertThat(writeThroughRouting()).isNotEqualTo(primary);
-    }
+    String failover = "emergency-failover orders --reason lost --yes ";
+    run("a", 0, failover + find("--override \\S+", run("a", 3, failover)));
+    assertThat(writeThroughRouting()).isNotEqualTo(primary);
   }
 
   /** The client gives up after 30 s. The pause outlasts the last lease renewal. */
   private void assertWritesFailPromptly() throws InterruptedException {
     time.sleep(Duration.ofSeconds(2));
     DashboardClient.Answer answer =
-        api()
+        api("a")
             .send(
                 "POST",
                 "/api/v1/regions",
@@ -195,13 +176,13 @@ class EmergencyFailoverCommandIT {
         directory.resolve("delayed-rejoin.sh"),
         "until [ -e %s ]; do sleep 0.2; done; exec bash %s/rejoin.sh \"$@\""
             .formatted(rejoinAllowed, directory));
-    run("a", 0, "group create" + identity("a"));
-    start("a");
-    await("the instance", () -> api().get("/api/v1/group").toString().contains("has 1 of 3"));
+    run("a", 0, "group create --no-start" + identity("a"));
+    start("a", "start");
+    await("the instance", () -> api("a").get("/api/v1/group").toString().contains("has 1 of 3"));
     for (String host : List.of("b", "c")) {
-      standardInput = find("fd1\\S+", run("a", 0, "group invite"));
-      run(host, 0, "group join" + identity(host));
-      start(host);
+      standardInput = tokenIn(run("a", 0, "group invite"));
+      run(host, 0, "group join --no-start" + identity(host));
+      start(host, "start");
     }
     awaitGroup("a");
     addCluster();
@@ -211,7 +192,7 @@ class EmergencyFailoverCommandIT {
     await(
         "the import",
         () ->
-            api()
+            api("a")
                 .postYaml(
                     "/api/v1/inventory/import",
                     DemoTopology.yaml(DemoTopology.inventory(List.of(cluster))))
@@ -226,7 +207,7 @@ class EmergencyFailoverCommandIT {
 
   private LabNode loseMajorityAndPrimary(String controlPrimary) throws Exception {
     awaitGroup(controlPrimary);
-    await("a healthy cluster", () -> api().get("/api/v1/status").toString().contains("HEALTHY"));
+    await("a healthy cluster", () -> api("a").get("/api/v1/status").toString().contains("HEALTHY"));
     LabNode primary = writeThroughRouting();
     running.remove("b").killTree();
     running.remove("c").killTree();
@@ -236,7 +217,7 @@ class EmergencyFailoverCommandIT {
 
   private void restartSurvivor(LabNode lost) throws Exception {
     running.remove("a").killTree();
-    start("a");
+    start("a", "start");
     await(
         "the local inventory",
         () -> route(lost).body().toString().contains(lost.name()) && route(lost).status() == 503);
@@ -245,13 +226,13 @@ class EmergencyFailoverCommandIT {
   /** Steps 5 and 6. */
   private void restore(LabNode former, int failovers) throws Exception {
     LabNode primary = cluster.primary().orElseThrow();
-    start("b");
-    start("c");
+    start("b", "start");
+    start("c", "start");
     await(
         "the operator in the history",
         () ->
             Pattern.compile("Two regions are lost: \\S+ was promoted in an emergency failover\"")
-                    .matcher(api().get("/api/v1/audit?actor=ann@a").toString())
+                    .matcher(api("a").get("/api/v1/audit?actor=ann@a").toString())
                     .results()
                     .map(MatchResult::group)
                     .distinct()
@@ -291,7 +272,7 @@ class EmergencyFailoverCommandIT {
   }
 
   private DashboardClient.Answer route(LabNode node) {
-    return api().send("GET", "/lb/v1/clusters/orders/nodes/" + node.name() + "/primary", "");
+    return api("a").send("GET", "/lb/v1/clusters/orders/nodes/" + node.name() + "/primary", "");
   }
 
   /**
@@ -301,7 +282,7 @@ class EmergencyFailoverCommandIT {
     await(
         "three working members",
         () -> {
-          JsonNode members = api().get("/api/v1/group").findPath("members");
+          JsonNode members = api("a").get("/api/v1/group").findPath("members");
           List<String> roles = members.findValuesAsText("role");
           return roles.stream().sorted().toList().equals(List.of("PRIMARY", "STANDBY", "STANDBY"))
               && !members.findValuesAsText("voter").contains("false")
@@ -324,78 +305,24 @@ class EmergencyFailoverCommandIT {
         });
   }
 
-  private DashboardClient api() {
-    return DashboardClient.of(
-        URI.create("http://127.0.0.1:" + httpPort),
-        InstallationSecrets.in(directory.resolve("a")).adminPassword());
-  }
-
   private static String find(String regex, String text) {
     return Pattern.compile(regex).matcher(text).results().findFirst().orElseThrow().group();
   }
 
-  private static String identity(String host) {
-    return " --no-start --name %1$s --region %1$s --address 127.0.0.%2$d"
-        .formatted(host, 31 + "abc".indexOf(host));
+  @Override
+  protected String address(String host) {
+    return "127.0.0." + (31 + "abc".indexOf(host));
   }
 
-  private void start(String host) throws IOException {
-    running.put(
-        host,
-        launch(
-            host,
-            host.equals("a") ? Main.class : BareMember.class,
-            "start",
-            directory.resolve(host + ".log")));
-  }
-
-  private String run(String host, int exitCode, String arguments) throws IOException {
-    Path log = Files.createTempFile(directory, "command", ".log");
-    ChildProcess command = launch(host, Main.class, arguments, log);
-    assertThat(command.awaitExit(Eventually.STARTUP_TIMEOUT)).isTrue();
-    assertThat(command.exitCode()).as(command.logTail()).isEqualTo(exitCode);
-    return Files.readString(log);
-  }
-
-  private ChildProcess launch(String host, Class<?> main, String arguments, Path log)
-      throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "bash",
-                "-c",
-                "exec \"$@\" <<<\"$0\"",
-                standardInput,
-                System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "-Dfailover.repository=../..",
-                "-cp",
-                "target/classes:target/test-classes:target/lib/*",
-                main.getName()));
-    Pattern.compile("\"[^\"]*\"|\\S+")
-        .matcher(arguments)
-        .results()
-        .forEach(word -> command.add(word.group().replace("\"", "")));
-    boolean survivor = host.equals("a");
-    Map<String, String> environment = new HashMap<>(settings);
-    environment.putAll(
-        Map.of(
-            "SUDO_USER",
-            "ann",
-            "FAILOVER_DATA",
-            directory.resolve(host).toString(),
-            "FAILOVER_HTTP_PORT",
-            "" + (survivor ? httpPort : PortAllocator.shared().next()),
-            "FAILOVER_HTTPS_PORT",
-            "" + (survivor ? httpsPort : PortAllocator.shared().next()),
-            "FAILOVER_AGENT_PORT",
-            "0",
-            "FAILOVER_REJOIN_COMMAND",
-            "bash " + directory + "/delayed-rejoin.sh {cluster} {node} {primary} {mode}",
-            "FAILOVER_TUNING",
-            "small"));
-    return ChildProcess.start(
-        new ProcessUser.CurrentOsUser(), command, environment, Path.of("."), log);
+  @Override
+  protected List<String> program(String host, String arguments) {
+    return host.equals("a") || !arguments.equals("start")
+        ? super.program(host, arguments)
+        : Commands.java(
+            "--enable-native-access=ALL-UNNAMED",
+            "-Dfailover.repository=../..",
+            "-cp",
+            "target/classes:target/test-classes:target/lib/*",
+            BareMember.class.getName());
   }
 }

@@ -51,6 +51,15 @@ class GroupSettingsTest {
   }
 
   @Test
+  void readsFormerNamesThatAnEarlierReleaseStored() throws IOException {
+    Files.writeString(data.resolve("group.conf"), "FAILOVER_LDAP_PEOPLE=\"ou=people\"\n");
+
+    assertThat(SettingsLoader.load(data, Map.of("FAILOVER_DATA", "" + data), List.of(), false))
+        .containsEntry("FAILOVER_LDAP_USERS", "ou=people")
+        .doesNotContainKey("FAILOVER_LDAP_PEOPLE");
+  }
+
+  @Test
   void refusesToJoinWithoutAFileThatTheGroupUses() {
     assertThatThrownBy(() -> adopt(Map.of("FAILOVER_NODES_CA_FILE", "/missing/ca.pem")))
         .hasMessageContainingAll("did not join", "FAILOVER_NODES_CA_FILE", "/missing/ca.pem");

@@ -61,7 +61,7 @@ class MainTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"test", "package", "bench", "bench failover"})
+  @ValueSource(strings = {"test", "package", "bench", "bench summary"})
   void developmentCommandsHaveTheirOwnHelp(String command) throws Exception {
     assertThat(runBash("./failover " + command + " --help"))
         .startsWith("Usage: ./failover " + command + " ");

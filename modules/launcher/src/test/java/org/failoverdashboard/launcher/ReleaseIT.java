@@ -33,6 +33,7 @@ import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
+import org.failoverdashboard.fixtures.deployment.Commands;
 import org.failoverdashboard.lab.DashboardClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,8 +88,7 @@ final class ReleaseIT {
     runTar(new XZInputStream(Files.newInputStream(EARLIER_RELEASE.resolve("data.tar.xz"))), "-x");
     Files.createDirectory(directory.resolve("no-tools"));
     if (isRoot()) {
-      assertThat(new ProcessBuilder("chown", "-R", "65534:65534", directory.toString()).start())
-          .returns(0, ReleaseIT::awaitExitCode);
+      Commands.output("chown", "-R", "65534:65534", directory.toString());
     }
   }
 
@@ -157,6 +157,7 @@ final class ReleaseIT {
   }
 
   @Test
+  @Tag("smoke")
   void startsAndStopsWithDataOfEarlierRelease() throws Exception {
     JsonNode expected =
         new JsonMapper().readTree(EARLIER_RELEASE.resolve("expected.json").toFile());
@@ -174,8 +175,7 @@ final class ReleaseIT {
           .hasSizeGreaterThanOrEqualTo(expected.path("incidents").size());
       assertThat(runAndCapture("status")).contains("\"UP\"");
       String adminCenterUrl = "https://127.0.0.1:" + tlsPort + "/adminCenter/login.jsp";
-      assertThat(runAndCapture(new ProcessBuilder("curl", "-sk", adminCenterUrl)))
-          .contains("j_password");
+      assertThat(Commands.output("curl", "-sk", adminCenterUrl)).contains("j_password");
       assertThat(
               runAndCapture(
                   "add",
@@ -217,7 +217,7 @@ final class ReleaseIT {
   @Test
   void rejectsPrivilegedPortWithRemedy() throws IOException {
     assumeTrue(
-        isRoot(), "No protected port is tried: only root can become nobody, who has no right");
+        isRoot(), "No privileged port is tested: only root can switch to an unprivileged user");
     // Files.readString returns only the first digit of a sysctl file.
     String firstUnprivilegedPort =
         Files.readAllLines(Path.of("/proc/sys/net/ipv4/ip_unprivileged_port_start")).getFirst();
@@ -226,11 +226,10 @@ final class ReleaseIT {
         "No protected port is tried: by ip_unprivileged_port_start everybody may open 443 here");
     ProcessBuilder start = processBuilder("start");
     start.environment().put("FAILOVER_HTTP_PORT", "443");
-    Process process = start.start();
+    Commands.Result result = Commands.run(start, "");
 
-    assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
-        .contains("FAILOVER_HTTP_PORT is 443", "CAP_NET_BIND_SERVICE");
-    assertThat(awaitExitCode(process)).isEqualTo(1);
+    assertThat(result.text()).contains("FAILOVER_HTTP_PORT is 443", "CAP_NET_BIND_SERVICE");
+    assertThat(result.status()).isEqualTo(1);
   }
 
   @Test
@@ -283,14 +282,7 @@ final class ReleaseIT {
   }
 
   private String runAndCapture(String... arguments) throws IOException {
-    return runAndCapture(processBuilder(arguments));
-  }
-
-  private static String runAndCapture(ProcessBuilder builder) throws IOException {
-    Process command = builder.start();
-    String output = new String(command.getInputStream().readAllBytes(), UTF_8);
-    assertThat(awaitExitCode(command)).as(output).isZero();
-    return output;
+    return Commands.output(processBuilder(arguments));
   }
 
   private ProcessBuilder processBuilder(String... arguments) {
@@ -350,11 +342,7 @@ final class ReleaseIT {
         OutputStream stdin = tar.getOutputStream()) {
       archive.transferTo(stdin);
     }
-    assertThat(awaitExitCode(tar)).isZero();
-  }
-
-  private static int awaitExitCode(Process process) {
-    return process.onExit().join().exitValue();
+    assertThat(tar.onExit().join().exitValue()).isZero();
   }
 
   private static boolean isRoot() {

@@ -8,8 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -20,6 +18,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.SystemTime;
@@ -31,8 +30,8 @@ import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.fixtures.ControlPostgres;
 import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.lab.SqlClient;
-import org.failoverdashboard.regions.api.secrets.SecretTools;
-import org.failoverdashboard.regions.api.secrets.SecretTools.KeyRotationResult;
+import org.failoverdashboard.regions.standalone.SecretTools;
+import org.failoverdashboard.regions.standalone.SecretTools.KeyRotationResult;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -189,19 +188,9 @@ class RotateKeyCommandIT {
   /** Whoever adds a column of encrypted bytes has to add it to SecretKeyRotation, and here. */
   @Test
   void rotationCoversEveryEncryptedColumn() throws SQLException {
-    List<String> columns = new ArrayList<>();
-    try (Connection connection = controlDatabase.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                """
-                select table_name || '.' || column_name from information_schema.columns
-                where table_schema = 'public' and data_type = 'bytea'\
-                """)) {
-      while (row.next()) {
-        columns.add(row.getString(1));
-      }
-    }
+    String sql =
+        "select table_name || '.' || column_name from information_schema.columns where table_schema = 'public' and data_type = 'bytea'";
+    List<String> columns = Sql.list(controlDatabase, sql, row -> row.getString(1));
     columns.removeIf(name -> HASH_COLUMNS.contains(name) || name.endsWith(".hash"));
 
     assertThat(columns)
@@ -468,20 +457,11 @@ class RotateKeyCommandIT {
   }
 
   private byte[] queryBytes(String sql) throws SQLException {
-    try (Connection connection = controlDatabase.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      assertThat(row.next()).isTrue();
-      return row.getBytes(1);
-    }
+    return Sql.one(controlDatabase, sql, row -> row.getBytes(1));
   }
 
   private void insert(String sql, byte[] ciphertext) throws SQLException {
-    try (Connection connection = controlDatabase.getConnection();
-        PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setBytes(1, ciphertext);
-      statement.execute();
-    }
+    Sql.update(controlDatabase, sql, (Object) ciphertext);
   }
 
   private void execute(String sql) {

@@ -218,7 +218,7 @@ final class SettingsLoaderTest {
     "FAILOVER_HISTORY_KEEP_RAW_DAYS, 7d, a whole number",
     "FAILOVER_SESSION_IDLE, 2h, PT2H",
     "FAILOVER_SESSION_IDLE, PT10M, from PT15M to PT12H",
-    "FAILOVER_GIVEN_PASSWORD_LIFE, P91D, from PT1H to P90D",
+    "FAILOVER_TEMPORARY_PASSWORD_LIFETIME, P91D, from PT1H to P90D",
     "FAILOVER_REJOIN_LIMIT, PT0S, PT2H",
     "FAILOVER_PASSWORD_ITERATIONS, 999, 1000 to 5000000",
     "FAILOVER_HISTORY_KEEP_EVENTS_DAYS, 29, from 30",
@@ -325,14 +325,13 @@ final class SettingsLoaderTest {
         .containsEntry("FAILOVER_HTTP_PORT", "8080");
   }
 
-  @Test
-  void environmentOverridesFileUnderAliasOrOriginalName() throws IOException {
-    assertThat(loadSettings("FAILOVER_INSTANCE=file", Map.of()))
-        .containsEntry("FAILOVER_OBSERVER", "file");
-    assertThat(loadSettings("FAILOVER_INSTANCE=file", Map.of("FAILOVER_OBSERVER", "environment")))
-        .containsEntry("FAILOVER_OBSERVER", "environment");
-    assertThat(loadSettings("FAILOVER_OBSERVER=file", Map.of("FAILOVER_INSTANCE", "environment")))
-        .containsEntry("FAILOVER_OBSERVER", "environment");
+  @ParameterizedTest
+  @CsvSource({"FAILOVER_OBSERVER, FAILOVER_INSTANCE", "FAILOVER_LDAP_PEOPLE, FAILOVER_LDAP_USERS"})
+  void formerNameStopsTheStartInAFileAndInTheEnvironment(String name, String newName) {
+    assertThatThrownBy(() -> loadSettings(name + "=a", Map.of()))
+        .hasMessageContaining("unknown setting " + name + ". Rename it to " + newName);
+    assertThatThrownBy(() -> SettingsLoader.validate(Map.of(name, "a")))
+        .hasMessageContaining("Unknown setting " + name + ". Rename it to " + newName);
   }
 
   @Test

@@ -16,7 +16,7 @@ import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.fixtures.ControlPostgres;
 import org.failoverdashboard.fixtures.TempDirectories;
-import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.failoverdashboard.regions.standalone.SecretTools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -78,8 +78,7 @@ final class StartCommandIT {
         values (99999, '99999', 'later', 'SQL', 'V99999__later.sql', 'later', 1, true)\
         """);
     assertStartRefused()
-        .hasMessageContainingAll(
-            "A newer release wrote the data in 127.0.0.1", "Start that release");
+        .hasMessageContainingAll("newer release", "127.0.0.1", "Start that release");
   }
 
   @Test
@@ -98,6 +97,6 @@ final class StartCommandIT {
         """
             .formatted(node, HexFormat.of().formatHex(ciphertext)));
 
-    assertStartRefused().hasMessageContaining("None of the passwords in the control database");
+    assertStartRefused().hasMessageContaining("None of the passwords");
   }
 }

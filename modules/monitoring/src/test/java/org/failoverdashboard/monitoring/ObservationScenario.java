@@ -4,16 +4,20 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -158,6 +162,25 @@ public final class ObservationScenario {
 
   public NodeObservations observations(String name) {
     return observations.node(new NodeId(id(name))).orElseThrow();
+  }
+
+  public Diagnosis diagnosis() {
+    return ClusterDiagnoser.diagnose(observations, nowNanos());
+  }
+
+  /** Returns the cluster's view, without its nodes. */
+  public ClusterView view() {
+    Cluster it = observations.cluster();
+    return new ClusterView(
+        it.id(),
+        it.name(),
+        it.term(),
+        it.primary(),
+        diagnosis(),
+        it.paused(),
+        List.of(),
+        List.of(),
+        now());
   }
 
   public long nowNanos() {

@@ -3,6 +3,7 @@ package org.failoverdashboard.monitoring;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
@@ -13,16 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates server states for tests, with a round trip of zero. */
 public final class ServerStates {
-  private static final int VERSION = 180_006;
 
   private ServerStates() {}
 
   public static ServerState primary(String lsn, Sender... senders) {
-    return state(false, lsn, null, List.of(senders), false, VERSION);
+    return state(false, Lsn.parse(lsn), it -> it.senders = List.of(senders));
   }
 
   public static ServerState readOnlyPrimary(String lsn) {
-    return state(false, lsn, null, List.of(), true, VERSION);
+    return state(false, Lsn.parse(lsn), it -> it.readOnly = true);
   }
 
   /** Streams from that node, from which a message has just arrived. */
@@ -32,7 +32,7 @@ public final class ServerStates {
 
   /** Streams from that node, from which the last message came that long ago. */
   public static ServerState standbyOf(String upstream, String replayLsn, Duration lastMessageAge) {
-    return standbyOf(upstream, replayLsn, lastMessageAge, VERSION);
+    return standbyOf(upstream, replayLsn, lastMessageAge, new Draft().version);
   }
 
   public static ServerState standbyOf(
@@ -40,7 +40,13 @@ public final class ServerStates {
     HostPort from = ObservationScenario.replicationAddress(upstream);
     Receiver receiver =
         new Receiver("streaming", from.host(), from.port(), 1, lastMessageAge, null);
-    return state(true, replayLsn, receiver, List.of(), false, version);
+    return state(
+        true,
+        Lsn.parse(replayLsn),
+        it -> {
+          it.receiver = receiver;
+          it.version = version;
+        });
   }
 
   /** A standby whose own clock says that the last message came at that moment. */
@@ -48,27 +54,33 @@ public final class ServerStates {
     HostPort from = ObservationScenario.replicationAddress(upstream);
     Receiver receiver =
         new Receiver("streaming", from.host(), from.port(), 1, lastMessageAge, messageAt);
-    return state(true, "0/1000", receiver, List.of(), false, VERSION);
+    return state(true, Lsn.parse("0/1000"), it -> it.receiver = receiver);
   }
 
   /** A standby whose receiver process has not got through to its upstream yet. */
   public static ServerState connectingStandby(String replayLsn) {
-    return state(true, replayLsn, Receiver.connecting(), List.of(), false, VERSION);
+    return state(true, Lsn.parse(replayLsn), it -> it.receiver = Receiver.connecting());
   }
 
   /** A standby whose {@code primary_conninfo} was emptied. */
   public static ServerState detachedStandby(String replayLsn) {
-    return state(true, replayLsn, null, List.of(), false, "", false, VERSION);
+    return state(true, Lsn.parse(replayLsn), it -> it.hasUpstream = false);
   }
 
   /** A primary whose commits wait for standbys. */
   public static ServerState synchronousPrimary(String lsn, String names, Sender... senders) {
-    return state(false, lsn, null, List.of(senders), false, names, true, VERSION);
+    return state(
+        false,
+        Lsn.parse(lsn),
+        it -> {
+          it.senders = List.of(senders);
+          it.standbyNames = names;
+        });
   }
 
   /** A standby without a WAL receiver. */
   public static ServerState disconnectedStandby(String replayLsn) {
-    return state(true, replayLsn, null, List.of(), false, VERSION);
+    return state(true, Lsn.parse(replayLsn), _ -> {});
   }
 
   /** That state with a receiver that reports under that name. */
@@ -138,45 +150,50 @@ public final class ServerStates {
         standby, "streaming", syncState, Lsn.ZERO, Lsn.ZERO, Lsn.ZERO, Lsn.ZERO, writeLag);
   }
 
-  private static ServerState state(
-      boolean inRecovery,
-      String lsn,
-      @Nullable Receiver receiver,
-      List<Sender> senders,
-      boolean readOnly,
-      int version) {
-    return state(inRecovery, lsn, receiver, senders, readOnly, "", true, version);
-  }
-
-  private static ServerState state(
-      boolean inRecovery,
-      String lsn,
-      @Nullable Receiver receiver,
-      List<Sender> senders,
-      boolean readOnly,
-      String synchronousStandbyNames,
-      boolean hasUpstream,
-      int version) {
+  public static ServerState state(boolean inRecovery, Lsn position, Consumer<Draft> changes) {
+    Draft it = new Draft();
+    changes.accept(it);
     return new ServerState(
         inRecovery,
-        1,
-        Lsn.parse(lsn),
-        Lsn.parse(lsn),
-        receiver,
-        senders,
-        readOnly,
-        synchronousStandbyNames,
+        it.timeline,
+        position,
+        it.replayed == null ? position : it.replayed,
+        it.receiver,
+        it.senders,
+        it.readOnly,
+        it.standbyNames,
         "on",
-        false,
-        hasUpstream,
-        "7",
-        version,
-        Instant.EPOCH,
-        Instant.EPOCH,
-        Duration.ZERO,
+        it.replayPaused,
+        it.hasUpstream,
+        it.systemIdentifier,
+        it.version,
+        it.serverClock,
+        it.startedAt,
+        it.roundTrip,
+        it.receiverName,
+        it.recovery,
         null,
         null,
-        null,
-        null);
+        it.startPosition);
+  }
+
+  /** The values of a state that a test can change. */
+  public static final class Draft {
+    public int timeline = 1;
+    public @Nullable Lsn replayed;
+    public @Nullable Receiver receiver;
+    public List<Sender> senders = List.of();
+    public boolean readOnly;
+    public String standbyNames = "";
+    public boolean replayPaused;
+    public boolean hasUpstream = true;
+    public String systemIdentifier = "7";
+    public int version = 180_006;
+    public Instant serverClock = Instant.EPOCH;
+    public Instant startedAt = Instant.EPOCH;
+    public Duration roundTrip = Duration.ZERO;
+    public @Nullable String receiverName;
+    public @Nullable ReplayProgress recovery;
+    public @Nullable Lsn startPosition;
   }
 }

@@ -52,7 +52,7 @@ public class Caller {
    */
   public Identity requireUser() {
     Identity identity = requireIdentity();
-    if (!identity.isPerson()) {
+    if (!identity.isUser()) {
       throw new InvalidInputException("", "An API key has no password and no sessions.");
     }
     return identity;

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.UUID;
-import java.util.stream.Stream;
+import org.failoverdashboard.common.errors.ExceptionCauses;
 import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.ProblemWriter;
 import org.failoverdashboard.web.security.PageType;
@@ -54,7 +54,8 @@ public class FormNonceFilter extends HttpFilter {
     try {
       chain.doFilter(request, response);
     } catch (ServletException failure) {
-      if (response.isCommitted() || !isViewExpired(failure)) {
+      if (response.isCommitted()
+          || ExceptionCauses.find(failure, ViewExpiredException.class).isEmpty()) {
         throw failure;
       }
       problems.writeNegotiated(INVALID_FORM_PROBLEM, request, response);
@@ -88,10 +89,5 @@ public class FormNonceFilter extends HttpFilter {
     } catch (IllegalArgumentException malformed) {
       return false;
     }
-  }
-
-  private static boolean isViewExpired(Throwable failure) {
-    return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
-        .anyMatch(ViewExpiredException.class::isInstance);
   }
 }

@@ -68,7 +68,7 @@ public class PermissionHolders implements SwitchoverPermission {
     boolean holdsAny(Set<Role> roles, @Nullable String cluster) {
       List<RoleGrant> parsedGrants =
           grants.stream().flatMap(grant -> RoleGrant.parse(grant).stream()).toList();
-      return Identity.person(name, parsedGrants, false, 0).holdsAny(roles, cluster);
+      return Identity.user(name, parsedGrants, false, 0).holdsAny(roles, cluster);
     }
   }
 

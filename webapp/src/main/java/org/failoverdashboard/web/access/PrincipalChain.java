@@ -21,7 +21,7 @@ public class PrincipalChain {
   /** Returns their names. To be safe, a user and a key with the same name are treated as one. */
   public Set<String> names() {
     Identity identity = caller.requireIdentity();
-    return identity.isPerson()
+    return identity.isUser()
         ? Set.of(identity.name())
         : principalsBehind(identity.name(), keys.all());
   }

@@ -29,7 +29,7 @@ import org.failoverdashboard.web.rest.RequestBodies;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for managing users and their permissions. */
-@Path("people")
+@Path("users")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Access")
@@ -44,7 +44,7 @@ public class UsersResource {
   @GET
   @Operation(summary = "List users by name")
   @APIResponse(responseCode = "200", description = "A page of users, without passwords")
-  public Page<User> people(@BeanParam PageQuery page) {
+  public Page<User> users(@BeanParam PageQuery page) {
     return page.byName(userService.all(), User::name);
   }
 
@@ -62,7 +62,7 @@ public class UsersResource {
   public Response create(@Nullable UserForm form) {
     UserForm userForm = RequestBodies.require(form, "name, password and grants");
     userService.create(userForm, caller.actor());
-    User createdUser = person(String.valueOf(userForm.name()));
+    User createdUser = user(String.valueOf(userForm.name()));
     return Response.created(uri.getAbsolutePathBuilder().path(createdUser.name()).build())
         .header(PermissionHolders.WARNING_HEADER, holders.warningHeader(createdUser.grants()))
         .entity(createdUser)
@@ -73,7 +73,7 @@ public class UsersResource {
   @Path("{name}")
   @Operation(summary = "Get a user")
   @APIResponse(responseCode = "200", description = "The user")
-  public User person(@PathParam("name") String name) {
+  public User user(@PathParam("name") String name) {
     return userService
         .find(name)
         .orElseThrow(() -> new NotFoundException("There is no user called " + name + "."));
@@ -88,7 +88,7 @@ public class UsersResource {
   public User change(@PathParam("name") String name, @Nullable UserForm form) {
     userService.update(
         name, RequestBodies.require(form, "name, password and grants"), caller.actor());
-    User updatedUser = person(name);
+    User updatedUser = user(name);
     response.setHeader(
         PermissionHolders.WARNING_HEADER, holders.warningHeader(updatedUser.grants()));
     return updatedUser;

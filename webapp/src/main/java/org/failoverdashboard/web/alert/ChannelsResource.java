@@ -109,7 +109,7 @@ public class ChannelsResource {
   }
 
   @GET
-  @Path("hearers")
+  @Path("recipients")
   @Operation(
       summary = "Preview the recipients of an alert",
       description =
@@ -120,7 +120,7 @@ public class ChannelsResource {
       responseCode = "200",
       description =
           "The channels; after_minutes is the escalation delay for an unacknowledged alert")
-  public Items<AlertRecipient> hearers(
+  public Items<AlertRecipient> recipients(
       @QueryParam("kind") @Nullable String kind, @QueryParam("cluster") @Nullable String cluster) {
     return new Items<>(channelService.recipients(kind, cluster));
   }

@@ -4,8 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.failoverdashboard.web.rest.Csv;
 import org.failoverdashboard.web.rest.EventItem;
 
@@ -18,17 +16,15 @@ enum AuditFormat {
       "at,position,actor_kind,actor,stream,type,reason,payload\r\n") {
     @Override
     String line(EventItem event, ObjectMapper json) throws JsonProcessingException {
-      return Stream.of(
-                  event.at().toString(),
-                  Long.toString(event.position()),
-                  event.actor().kind(),
-                  event.actor().name(),
-                  event.stream(),
-                  event.type(),
-                  event.reason(),
-                  json.writeValueAsString(event.payload()))
-              .map(Csv::cell)
-              .collect(Collectors.joining(","))
+      return Csv.cells(
+              event.at().toString(),
+              Long.toString(event.position()),
+              event.actor().kind(),
+              event.actor().name(),
+              event.stream(),
+              event.type(),
+              event.reason(),
+              json.writeValueAsString(event.payload()))
           + "\r\n";
     }
   },

@@ -69,7 +69,7 @@ public class DiscoveryResource {
   }
 
   @GET
-  @Path("admission")
+  @Path("node-setup")
   @Operation(
       summary = "Generate the setup that gives Failover Dashboard access to a cluster",
       description =

@@ -18,7 +18,6 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.failover.api.HostAccess;
 import org.failoverdashboard.failover.api.HostAccessService;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.web.access.Caller;
@@ -77,7 +76,8 @@ public class HostAccessResource {
     HostAccess access =
         HostAccess.of(
             InventoryRequestHandler.requireBody(form).user(), form.port(), form.hostKeys());
-    hosts.update(requireCluster(cluster), requireNode(cluster, node), access, caller.actor());
+    hosts.update(
+        inventory.requireCluster(cluster), requireNode(cluster, node), access, caller.actor());
     return access;
   }
 
@@ -89,17 +89,13 @@ public class HostAccessResource {
   @APIResponse(responseCode = "204", description = "The node has no host access")
   public void removeHostAccess(
       @PathParam("cluster") String cluster, @PathParam("node") String node) {
-    hosts.update(requireCluster(cluster), requireNode(cluster, node), null, caller.actor());
-  }
-
-  private Cluster requireCluster(String name) {
-    return inventory
-        .cluster(name)
-        .orElseThrow(() -> new NotInInventoryException("There is no cluster " + name + "."));
+    hosts.update(
+        inventory.requireCluster(cluster), requireNode(cluster, node), null, caller.actor());
   }
 
   private Node requireNode(String cluster, String name) {
-    return requireCluster(cluster)
+    return inventory
+        .requireCluster(cluster)
         .node(name)
         .orElseThrow(() -> new NotInInventoryException(cluster + " has no node " + name + "."));
   }

@@ -30,7 +30,7 @@ public class NodePrivilegesResource {
   }
 
   @GET
-  @Path("clusters/{cluster}/nodes/{node}/rights")
+  @Path("clusters/{cluster}/nodes/{node}/privileges")
   @Operation(
       summary = "Check the PostgreSQL privileges of Failover Dashboard on a node",
       description =

@@ -20,7 +20,6 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.ResumePreview;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
-import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.operations.ReasonForm;
 import org.failoverdashboard.web.rest.TimestampParser;
@@ -93,11 +92,7 @@ public class PauseAndMaintenanceResource {
   @Operation(summary = "Show whether resuming a cluster would start a failover")
   @APIResponse(responseCode = "200", description = "The effect of resuming now")
   public ResumePreview previewResume(@PathParam("cluster") String cluster) {
-    return predictions.resume(
-        inventory
-            .cluster(cluster)
-            .orElseThrow(() -> new NotInInventoryException("There is no cluster " + cluster + "."))
-            .id());
+    return predictions.resume(inventory.requireCluster(cluster).id());
   }
 
   private @Nullable Instant parseEndTime(@Nullable String until) {

@@ -70,10 +70,7 @@ public class ClientsResource {
           "Poolers are read every second. DNS names are read after each change and every 30 seconds. The settings are for libpq, JDBC, Npgsql, pgx, node-postgres, HAProxy and PgBouncer.")
   @APIResponse(responseCode = "200", description = "The last observed state and the settings")
   public ClusterClients clients(@PathParam("name") String name) {
-    Cluster cluster =
-        inventory
-            .cluster(name)
-            .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
+    Cluster cluster = inventory.requireCluster(name);
     return new ClusterClients(
         paths.poolers(cluster.id()),
         paths.names(cluster.id()),

@@ -21,7 +21,6 @@ import org.failoverdashboard.core.api.Dependent.DependentKind;
 import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.core.api.TrackedDependent.DependentStatus;
 import org.failoverdashboard.failover.api.DependentService;
-import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.operations.ReasonForm;
@@ -80,7 +79,7 @@ public class DependentsResource {
   @APIResponse(responseCode = "200", description = "The dependents, most urgent first")
   public DependentList listDependents(@PathParam("name") String name) {
     return new DependentList(
-        dependents.of(cluster(name).id()).entries().stream()
+        dependents.of(inventory.requireCluster(name).id()).entries().stream()
             .map(DependentItem::of)
             .sorted(
                 Comparator.comparing(DependentItem::status)
@@ -99,17 +98,11 @@ public class DependentsResource {
   public DependentDismissed dismissDependent(
       @PathParam("name") String name, @PathParam("id") String id, @Nullable ReasonForm form) {
     return dependents
-        .dismiss(cluster(name), id, caller.actor(), ReasonForm.given(form))
+        .dismiss(inventory.requireCluster(name), id, caller.actor(), ReasonForm.given(form))
         .map(it -> new DependentDismissed(id, it.describe()))
         .orElseThrow(() ->
             new NotFoundException(
                 "Cluster %s has no dependent with that id. The command 'failover dependents' lists the ids."
                     .formatted(name)));
-  }
-
-  private Cluster cluster(String name) {
-    return inventory
-        .cluster(name)
-        .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
   }
 }

@@ -16,11 +16,11 @@ import org.failoverdashboard.access.api.ExternalUserService;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.SessionService;
+import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.web.sso.ExternalUserRules;
 import org.failoverdashboard.web.sso.SignInRefusal;
 import org.failoverdashboard.web.sso.SignInRefusedException;
-import org.failoverdashboard.web.sso.TlsSocketFactories;
 import org.failoverdashboard.web.start.SettingValues;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,7 @@ public class LdapAuthenticator {
 
   private void configure(LdapSettings settings) {
     try {
-      SSLSocketFactory socketFactory = TlsSocketFactories.of(settings.authorities());
+      SSLSocketFactory socketFactory = TrustedCertificates.socketFactory(settings.authorities());
       ready = new Ready(settings, new LdapDirectory(settings, socketFactory, time));
     } catch (IOException failure) {
       logConfigurationError(

@@ -134,7 +134,7 @@ final class LdapDirectory {
     Filter filter = Filter.create(settings.filter().replace("{0}", Filter.encodeValue(name)));
     SearchRequest search =
         new SearchRequest(
-            settings.people(), SearchScope.SUB, filter, settings.ids().toArray(String[]::new));
+            settings.users(), SearchScope.SUB, filter, settings.ids().toArray(String[]::new));
     search.setSizeLimit(2);
     try {
       List<SearchResultEntry> entries = connection.search(search).getSearchEntries();
@@ -152,7 +152,7 @@ final class LdapDirectory {
     LOG.log(
         System.Logger.Level.WARNING,
         "FAILOVER_LDAP_FILTER finds several entries for one name below "
-            + settings.people()
+            + settings.users()
             + "; set FAILOVER_LDAP_USERS to a narrower base DN");
     return null;
   }
@@ -165,7 +165,7 @@ final class LdapDirectory {
       throws LDAPException, SignInRefusedException {
     String dn =
         entry == null
-            ? new DN(new RDN("cn", "nobody"), new DN(settings.people())).toString()
+            ? new DN(new RDN("cn", "nobody"), new DN(settings.users())).toString()
             : entry.getDN();
     try {
       connection.bind(dn, password.isEmpty() ? "none" : password);
@@ -341,7 +341,7 @@ final class LdapDirectory {
 
   /** Returns the domain part of the user base DN, such as {@code dc=example,dc=com}. */
   private String domainDn() throws LDAPException {
-    DN userBaseDn = new DN(settings.people());
+    DN userBaseDn = new DN(settings.users());
     DN domainDn =
         new DN(
             Arrays.stream(userBaseDn.getRDNs())

@@ -26,7 +26,7 @@ record LdapSettings(
     LdapTlsMode secrecy,
     Optional<String> bindDn,
     String bindPassword,
-    String people,
+    String users,
     String filter,
     List<String> ids,
     String groups,

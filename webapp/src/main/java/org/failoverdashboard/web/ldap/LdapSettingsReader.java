@@ -131,20 +131,17 @@ final class LdapSettingsReader {
     return LdapTlsMode.TLS;
   }
 
-  /** The launcher passes FAILOVER_LDAP_USERS on under its original name. */
   private String readUserBaseDn() {
-    String baseDn = providerSettings.text("PEOPLE").orElse("");
-    if (baseDn.isEmpty()) {
-      providerSettings.wrong(
-          "USERS", "is missing: set it to the base DN of users, such as ou=people,dc=example");
-    }
+    String baseDn =
+        providerSettings.required(
+            "USERS", "set it to the base DN of users, such as ou=users,dc=example");
     return validateDn("USERS", baseDn);
   }
 
   private String validateDn(String name, String entry) {
     if (!DN.isValidDN(entry)) {
       providerSettings.wrong(
-          name, "\"" + entry + "\" is not a valid DN, such as ou=people,dc=example");
+          name, "\"" + entry + "\" is not a valid DN, such as ou=users,dc=example");
     }
     return entry;
   }

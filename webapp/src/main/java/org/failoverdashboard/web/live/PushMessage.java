@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.live;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -56,7 +57,9 @@ sealed interface PushMessage {
    * @param observers each with what it sees of some clusters
    */
   record Slice(
-      List<ClusterStatus> clusters, List<Region> regions, List<ObserverStatus> observers) {}
+      List<ClusterStatus> clusters,
+      List<Region> regions,
+      @JsonProperty("observers") List<ObserverStatus> observers) {}
 
   /** The client knows everything up to this number; what it missed follows. */
   record Resumed(String epoch, long seq, Instant at) implements PushMessage {}
@@ -70,10 +73,12 @@ sealed interface PushMessage {
   record OfDegraded(long seq, Instant at, List<Degraded> degraded) implements PushMessage {}
 
   /** Who watches or leads has changed: all of them, without what they see. */
-  record OfObservers(long seq, Instant at, List<ObserverHead> observers) implements PushMessage {}
+  record OfObservers(long seq, Instant at, @JsonProperty("observers") List<ObserverHead> observers)
+      implements PushMessage {}
 
   /** An observer sees something else of one cluster than before. */
-  record OfSight(long seq, Instant at, String observer, Sees sees) implements PushMessage {}
+  record OfSight(long seq, Instant at, @JsonProperty("observer") String observer, Sees sees)
+      implements PushMessage {}
 
   /**
    * Nothing but numbers of these nodes changed. It has no number of its own: the next one, or a

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.errors.ExceptionCauses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +55,7 @@ public final class ErrorGroups {
    * @param message the formatted message
    */
   synchronized void add(LogRecord line, String message) {
-    Throwable first = line.getThrown() == null ? null : rootCause(line.getThrown());
+    Throwable first = line.getThrown() == null ? null : ExceptionCauses.root(line.getThrown());
     String loggerName = String.valueOf(line.getLoggerName());
     String location = first == null ? null : findLocation(first).orElse(null);
     // What is written has parameters in it that differ each time; its pattern has not.
@@ -91,14 +92,6 @@ public final class ErrorGroups {
   /** The last seen first. */
   synchronized List<Group> all() {
     return groups.values().stream().sorted(Comparator.comparing(Group::lastAt).reversed()).toList();
-  }
-
-  private static Throwable rootCause(Throwable thrown) {
-    Throwable first = thrown;
-    for (int depth = 0; first.getCause() != null && depth < MAX_GROUPS; depth++) {
-      first = first.getCause();
-    }
-    return first;
   }
 
   private static Optional<String> findLocation(Throwable thrown) {

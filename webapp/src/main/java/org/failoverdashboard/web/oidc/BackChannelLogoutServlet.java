@@ -86,7 +86,7 @@ public class BackChannelLogoutServlet extends HttpServlet {
   private void recordEvent(String username, String issuer) {
     events.record(
         "access.session.ended",
-        Actor.person(username),
+        Actor.user(username),
         issuer + " ended a session of " + username,
         Map.of("person", username, "issuer", issuer));
   }

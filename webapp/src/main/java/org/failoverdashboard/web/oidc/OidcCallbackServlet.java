@@ -83,11 +83,11 @@ public class OidcCallbackServlet extends HttpServlet {
       return signIn(oidcClient, request, response);
     } catch (ControlDatabaseException unavailable) {
       throw new SignInRefusedException(
-          SignInRefusal.DATABASE_AWAY, String.valueOf(unavailable.getMessage()));
+          SignInRefusal.DATABASE_UNAVAILABLE, String.valueOf(unavailable.getMessage()));
     } catch (RuntimeException failure) {
       if (ProblemFactory.isDatabaseUnavailable(failure)) {
         throw new SignInRefusedException(
-            SignInRefusal.DATABASE_AWAY, "The control database is unavailable");
+            SignInRefusal.DATABASE_UNAVAILABLE, "The control database is unavailable");
       }
       throw failure;
     } finally {

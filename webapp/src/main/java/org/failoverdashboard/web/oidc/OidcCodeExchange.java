@@ -110,7 +110,8 @@ final class OidcCodeExchange {
       return "";
     } catch (IOException unavailable) {
       throw new SignInRefusedException(
-          SignInRefusal.AWAY, userInfoUri + " is unavailable: " + unavailable.getMessage());
+          SignInRefusal.PROVIDER_UNAVAILABLE,
+          userInfoUri + " is unavailable: " + unavailable.getMessage());
     } catch (ParseException malformed) {
       throw new SignInRefusedException(
           SignInRefusal.INVALID,
@@ -138,7 +139,7 @@ final class OidcCodeExchange {
       return OIDCTokenResponseParser.parse(http.send(request.toHTTPRequest()));
     } catch (IOException unavailable) {
       throw new SignInRefusedException(
-          SignInRefusal.AWAY,
+          SignInRefusal.PROVIDER_UNAVAILABLE,
           request.getEndpointURI() + " is unavailable: " + unavailable.getMessage());
     } catch (ParseException malformed) {
       throw new SignInRefusedException(

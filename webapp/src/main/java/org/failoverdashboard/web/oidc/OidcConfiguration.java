@@ -38,7 +38,7 @@ public class OidcConfiguration {
         return source.get();
       } catch (IOException unavailable) {
         throw new SignInRefusedException(
-            SignInRefusal.AWAY, String.valueOf(unavailable.getMessage()));
+            SignInRefusal.PROVIDER_UNAVAILABLE, String.valueOf(unavailable.getMessage()));
       }
     }
 

@@ -8,7 +8,7 @@ import com.nimbusds.oauth2.sdk.http.HTTPResponse;
 import java.io.IOException;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
-import org.failoverdashboard.web.sso.TlsSocketFactories;
+import org.failoverdashboard.common.network.TrustedCertificates;
 
 /**
  * The HTTP client for the OpenID provider. It follows no redirects and uses short timeouts, because
@@ -27,7 +27,7 @@ final class OidcHttpClient {
   }
 
   static OidcHttpClient withTrustedCa(Optional<String> caFile) throws IOException {
-    return new OidcHttpClient(TlsSocketFactories.of(caFile));
+    return new OidcHttpClient(TrustedCertificates.socketFactory(caFile));
   }
 
   /** Returns a retriever for provider resources such as the key set. */

@@ -89,7 +89,7 @@ public class SignInFailureReporter {
   /** Logs technical failures, and records rejected users as audit events. */
   public void report(SignInRefusedException refused, String issuer, String address) {
     switch (refused.refusal()) {
-      case AWAY, DATABASE_AWAY, BUSY, MISCONFIGURED ->
+      case PROVIDER_UNAVAILABLE, DATABASE_UNAVAILABLE, BUSY, MISCONFIGURED ->
           LOG.log(
               System.Logger.Level.WARNING,
               "Sign-in with the identity provider failed: " + refused.detail());
@@ -108,7 +108,7 @@ public class SignInFailureReporter {
     }
     events.record(
         "access.provider.refused",
-        Actor.person(Objects.requireNonNullElse(refused.name(), UNKNOWN_USER)),
+        Actor.user(Objects.requireNonNullElse(refused.name(), UNKNOWN_USER)),
         "Rejected a sign-in from " + address + " via " + issuer + ": " + refused.detail(),
         Map.of("address", address, "issuer", issuer, "refusal", refused.refusal().word()));
   }

@@ -109,7 +109,7 @@ public class ApprovalsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public void approve(@PathParam("id") String id, @Nullable ApprovalForm form) {
     UUID operationId = requireOperable(id, "approve");
-    if (!callerIdentity().isPerson()) {
+    if (!callerIdentity().isUser()) {
       throw new ForbiddenException("An API key cannot approve an operation. Sign in as a user.");
     }
     ApprovalForm approval = RequestBodies.require(form, "at least a reason");

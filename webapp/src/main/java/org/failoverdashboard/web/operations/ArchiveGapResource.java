@@ -3,7 +3,6 @@ package org.failoverdashboard.web.operations;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
-import jakarta.ws.rs.NotFoundException;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -13,7 +12,6 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.failover.api.ArchiveGapService;
-import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +39,7 @@ public class ArchiveGapResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public ArchiveGapDismissed dismissArchiveGap(
       @PathParam("name") String name, @Nullable ReasonForm form) {
-    Cluster cluster =
-        inventory
-            .cluster(name)
-            .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
-    gaps.dismiss(cluster, caller.actor(), ReasonForm.given(form));
+    gaps.dismiss(inventory.requireCluster(name), caller.actor(), ReasonForm.given(form));
     return new ArchiveGapDismissed(name);
   }
 }

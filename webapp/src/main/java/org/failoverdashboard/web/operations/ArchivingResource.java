@@ -3,7 +3,6 @@ package org.failoverdashboard.web.operations;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
-import jakarta.ws.rs.NotFoundException;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -41,10 +40,7 @@ public class ArchivingResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public NoArchivingAccepted acceptNoArchiving(
       @PathParam("name") String name, @Nullable ReasonForm form) {
-    Cluster cluster =
-        inventory
-            .cluster(name)
-            .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
+    Cluster cluster = inventory.requireCluster(name);
     safeguards.acceptNoArchiving(cluster, caller.actor(), ReasonForm.given(form));
     return new NoArchivingAccepted(name);
   }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.operations;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -18,7 +19,7 @@ import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for the mass-failover circuit breaker. */
-@Path("storm-brake")
+@Path("circuit-breaker")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Act")
@@ -37,10 +38,10 @@ public class CircuitBreakerResource {
    */
   public record BrakeItem(
       boolean on,
-      String observer,
+      @JsonProperty("observer") String observer,
       boolean leads,
       @Nullable Integer failing,
-      @Nullable Integer watched,
+      @JsonProperty("watched") @Nullable Integer watched,
       @Nullable Long lastingMs,
       String reason) {
     static BrakeItem from(CircuitBreakerState state) {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.operations;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
@@ -7,6 +8,7 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.OperationBlocker;
 import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.domain.OperationBlockers;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,7 @@ public record DecisionItem(
     @Nullable Boolean lossExcluded,
     List<CandidateItem> candidates,
     List<GuardVeto> vetoes,
-    List<GuardVeto> lifted,
+    @JsonProperty("lifted") List<GuardVeto> overridden,
     List<VoteItem> votes,
     List<OperationBlocker> obstacles,
     @Nullable Long expectedOutageMs) {
@@ -63,7 +65,7 @@ public record DecisionItem(
   }
 
   /** One instance's diagnosis. */
-  public record VoteItem(String observer, Diagnosis.Kind diagnosis) {}
+  public record VoteItem(@JsonProperty("observer") String observer, Diagnosis.Kind diagnosis) {}
 
   public static DecisionItem of(Decision decision) {
     DataLoss loss = decision.loss();
@@ -77,11 +79,11 @@ public record DecisionItem(
         loss == null ? null : Boolean.valueOf(!loss.isAtRisk()),
         decision.candidates().stream().map(CandidateItem::from).toList(),
         decision.vetoes(),
-        decision.lifted(),
+        decision.overridden(),
         decision.votes().stream()
             .map(vote -> new VoteItem(vote.observer(), vote.diagnosis()))
             .toList(),
-        decision.obstacles(),
+        OperationBlockers.of(decision),
         decision.expectedOutageMs());
   }
 }

@@ -19,6 +19,7 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.core.domain.CandidateSelector;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.PredictionService;
@@ -178,7 +179,8 @@ public class ExplainResource {
         cluster,
         prediction.losesPrimary(),
         DecisionItem.of(prediction.decision()),
-        prediction.decision().rankingReason(prediction.cluster().policy()),
+        CandidateSelector.whyFirst(
+            prediction.decision().candidates(), prediction.cluster().policy()),
         prediction.actsIn() == null ? null : prediction.actsIn().toMillis(),
         prediction.writesWait(),
         OutageEstimate.of(cluster, prediction.failsOver(), similarIncidents)

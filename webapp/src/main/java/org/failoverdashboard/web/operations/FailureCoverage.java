@@ -148,7 +148,7 @@ public record FailureCoverage(
   static boolean provesCoverage(Incident incident, FailureScope scope, Cluster cluster) {
     if (incident.newPrimary() == null
         || incident.rtoMs() == null
-        || incident.reached(IncidentPhase.ORDERED).isPresent()) {
+        || incident.reached(IncidentPhase.REQUESTED).isPresent()) {
       return false;
     }
     return switch (scope) {

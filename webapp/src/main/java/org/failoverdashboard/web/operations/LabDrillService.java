@@ -58,11 +58,7 @@ public class LabDrillService {
    * @throws InventoryConflictException when the cluster may not have one now
    */
   Simulation startDrill(String cluster, OperationForm form, Actor actor) {
-    Cluster drillCluster =
-        inventory
-            .cluster(cluster)
-            .orElseThrow(
-                () -> new NotInInventoryException("There is no cluster called " + cluster + "."));
+    Cluster drillCluster = inventory.requireCluster(cluster);
     Node primary = requirePrimary(drillCluster);
     validateDrill(drillCluster, form);
     return startSimulation(

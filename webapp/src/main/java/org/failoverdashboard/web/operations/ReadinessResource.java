@@ -1,10 +1,10 @@
 package org.failoverdashboard.web.operations;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
-import jakarta.ws.rs.NotFoundException;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
@@ -67,8 +67,8 @@ public class ReadinessResource {
   public record ReadinessItem(
       String cluster,
       @Nullable Boolean ready,
-      boolean needsSomebody,
-      boolean watchedOnly,
+      @JsonProperty("needs_somebody") boolean needsSomebody,
+      @JsonProperty("watched_only") boolean watchedOnly,
       @Nullable Instant askedAt,
       List<Finding> findings,
       FailoverVerdict verdict,
@@ -117,7 +117,11 @@ public class ReadinessResource {
    * @param items most urgent first
    */
   public record FleetReadiness(
-      String sentence, int clusters, long ready, long needSomebody, List<ReadinessItem> items) {
+      String sentence,
+      int clusters,
+      long ready,
+      @JsonProperty("need_somebody") long needSomebody,
+      List<ReadinessItem> items) {
     static FleetReadiness from(List<ReadinessItem> items) {
       long readyCount = items.stream().filter(item -> Boolean.TRUE.equals(item.ready())).count();
       long attentionCount = items.stream().filter(ReadinessItem::needsSomebody).count();
@@ -143,7 +147,7 @@ public class ReadinessResource {
   public ReadinessItem cluster(
       @PathParam("name") String name, @QueryParam("now") @DefaultValue("false") boolean now)
       throws InterruptedException {
-    Cluster cluster = requireCluster(name);
+    Cluster cluster = inventory.requireCluster(name);
     if (now && caller.operableClusters().sees(cluster.name())) {
       readinessService.now(cluster.id());
     } else if (now) {
@@ -163,13 +167,8 @@ public class ReadinessResource {
           "Most readiness checks are left out while another failover manager runs a cluster. This applies them to the last inspection of its servers.")
   @APIResponse(responseCode = "200", description = "The findings, most severe first")
   public ReadinessPreview previewReadiness(@PathParam("name") String name) {
-    return new ReadinessPreview(readinessService.preview(requireCluster(name).id()).orElse(null));
-  }
-
-  private Cluster requireCluster(String name) {
-    return inventory
-        .cluster(name)
-        .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
+    return new ReadinessPreview(
+        readinessService.preview(inventory.requireCluster(name).id()).orElse(null));
   }
 
   @GET

@@ -218,7 +218,7 @@ public class RegionMovesResource {
   }
 
   @POST
-  @Path("moves/{id}/hold")
+  @Path("moves/{id}/pause")
   @Operation(summary = "Pause a region move; running switchovers finish")
   @APIResponse(responseCode = "200", description = "The paused move")
   @APIResponse(responseCode = "409", ref = "Problem")
@@ -228,7 +228,7 @@ public class RegionMovesResource {
   }
 
   @POST
-  @Path("moves/{id}/go-on")
+  @Path("moves/{id}/resume")
   @Operation(summary = "Resume a paused region move")
   @APIResponse(responseCode = "200", description = "The resumed move")
   @APIResponse(responseCode = "409", ref = "Problem")
@@ -243,7 +243,7 @@ public class RegionMovesResource {
       summary = "End a paused region move early",
       description =
           "Waiting clusters stay where they are. Refused while a switchover is running."
-              + " Use try-again to continue later.")
+              + " Use retry to continue later.")
   @APIResponse(responseCode = "200", description = "The move, ended")
   @APIResponse(responseCode = "409", ref = "Problem")
   public RegionMoveReport end(@PathParam("id") String id) {
@@ -252,7 +252,7 @@ public class RegionMovesResource {
   }
 
   @POST
-  @Path("moves/{id}/try-again")
+  @Path("moves/{id}/retry")
   @Operation(summary = "Retry the clusters that were not moved or have moved back")
   @APIResponse(responseCode = "200", description = "The resumed move")
   @APIResponse(responseCode = "409", ref = "Problem")

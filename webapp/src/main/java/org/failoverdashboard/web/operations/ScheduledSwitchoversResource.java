@@ -65,7 +65,7 @@ public class ScheduledSwitchoversResource {
   public record Page(List<ScheduledSwitchover> items) {}
 
   @GET
-  @Path("appointments")
+  @Path("scheduled-switchovers")
   @Operation(summary = "List scheduled switchovers: upcoming first, then finished")
   @APIResponse(
       responseCode = "200",
@@ -78,7 +78,7 @@ public class ScheduledSwitchoversResource {
   }
 
   @POST
-  @Path("clusters/{name}/appointments")
+  @Path("clusters/{name}/scheduled-switchovers")
   @Operation(
       summary = "Schedule a switchover",
       description =
@@ -109,7 +109,7 @@ public class ScheduledSwitchoversResource {
             OperationRequestParser.parseIdempotencyKey(key));
     return Response.created(
             uri.getBaseUriBuilder()
-                .path("clusters/{name}/appointments/{id}")
+                .path("clusters/{name}/scheduled-switchovers/{id}")
                 .build(name, id.toString()))
         .entity(requireSwitchover(name, id))
         .build();
@@ -129,16 +129,16 @@ public class ScheduledSwitchoversResource {
   }
 
   @GET
-  @Path("clusters/{name}/appointments/{id}")
+  @Path("clusters/{name}/scheduled-switchovers/{id}")
   @Operation(summary = "Get a scheduled switchover")
   @APIResponse(responseCode = "200", description = "Its current state")
   public ScheduledSwitchover appointment(
       @PathParam("name") String name, @PathParam("id") String id) {
-    return requireSwitchover(name, PathIds.uuid("id", "an appointment's", id));
+    return requireSwitchover(name, PathIds.uuid("id", "a scheduled switchover's", id));
   }
 
   @POST
-  @Path("clusters/{name}/appointments/{id}/call-off")
+  @Path("clusters/{name}/scheduled-switchovers/{id}/cancel")
   @Operation(
       summary = "Cancel a scheduled switchover",
       description = "Returns 409 once it has started; follow its operation instead.")

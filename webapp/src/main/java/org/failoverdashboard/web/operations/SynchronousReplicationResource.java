@@ -85,7 +85,7 @@ public class SynchronousReplicationResource {
   @Inject private Time time;
 
   @GET
-  @Path("clusters/{name}/lose-nothing")
+  @Path("clusters/{name}/synchronous-replication")
   @Operation(
       summary = "Preview synchronous replication and its commit latency",
       description =
@@ -144,7 +144,7 @@ public class SynchronousReplicationResource {
   }
 
   @POST
-  @Path("clusters/{name}/lose-nothing")
+  @Path("clusters/{name}/synchronous-replication")
   @Operation(
       summary = "Enable synchronous replication on every node",
       description =
@@ -230,7 +230,7 @@ public class SynchronousReplicationResource {
   }
 
   @DELETE
-  @Path("clusters/{name}/lose-nothing")
+  @Path("clusters/{name}/synchronous-replication")
   @Operation(
       summary = "Restore the settings from before synchronous replication was enabled",
       description =

@@ -37,7 +37,7 @@ public class AccessPage {
   @Inject private Inventory inventory;
   @Inject private Time time;
 
-  public List<User> getPeople() {
+  public List<User> getUsers() {
     return userService.all();
   }
 
@@ -50,7 +50,7 @@ public class AccessPage {
     return List.copyOf(ACTION_LABELS.keySet());
   }
 
-  public String told(String action) {
+  public String describe(String action) {
     return ACTION_LABELS.getOrDefault(action, action);
   }
 

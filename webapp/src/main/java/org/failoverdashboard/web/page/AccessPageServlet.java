@@ -14,7 +14,7 @@ import org.failoverdashboard.web.page.PageResolver.ResolvedPage;
 @WebServlet(urlPatterns = {"/access/*", "/account"})
 public class AccessPageServlet extends HttpServlet {
   private static final long serialVersionUID = 1;
-  private static final String USERS_PATH = "/people/";
+  private static final String USERS_PATH = "/users/";
 
   private static final ResolvedPage NOT_FOUND_PAGE =
       ResolvedPage.missing("There is no such access page", PageResolver.NOT_FOUND_ADVICE);
@@ -51,10 +51,10 @@ public class AccessPageServlet extends HttpServlet {
 
   private ResolvedPage resolveUserPage(String name) {
     if (name.equals("new")) {
-      return ResolvedPage.of("/access-person.xhtml", "");
+      return ResolvedPage.of("/access-user.xhtml", "");
     }
     return userService.find(name).isPresent()
-        ? ResolvedPage.of("/access-person.xhtml", name)
+        ? ResolvedPage.of("/access-user.xhtml", name)
         : ResolvedPage.missing("There is no user called " + name, PageResolver.NOT_FOUND_ADVICE);
   }
 }

@@ -13,7 +13,7 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.PermissionHolders;
 
 /** Backing bean of the form that creates or edits a user. */
-@Named("personPage")
+@Named("userPage")
 @RequestScoped
 public class AccessUserPage {
   private static final String LIST_PATH = "/access";

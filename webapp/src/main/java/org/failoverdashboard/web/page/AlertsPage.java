@@ -197,7 +197,7 @@ public class AlertsPage {
   }
 
   /** Returns the result of the routing preview as a sentence. */
-  public @Nullable String getHearers() {
+  public @Nullable String getRecipients() {
     return recipientSummary;
   }
 

@@ -35,7 +35,6 @@ public class DisplayFormat {
           Map.entry("PRIMARY_DEAD", "Primary down"),
           Map.entry("RUNNING", "Active"),
           Map.entry("BLOCKED", "Waiting"),
-          Map.entry("ORDERED", "Requested"),
           Map.entry("QUIESCED", "Writes stopped"),
           Map.entry("PUBLISHED", "Routing updated"),
           Map.entry("CUT", "Detach"),

@@ -19,7 +19,6 @@ import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.web.inventory.InventoryRequestHandler;
 import org.failoverdashboard.web.table.CsvServerList;
 import org.failoverdashboard.web.yaml.ConfigurationDocument;
-import org.failoverdashboard.web.yaml.DocumentDecoder;
 import org.failoverdashboard.web.yaml.InventoryYaml;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +45,7 @@ public class InventoryImportPage {
   private void runImport(boolean dryRun) {
     boolean prune = Boolean.TRUE.equals(form.getValues().get("prune"));
     Options options = new Options(dryRun, ServerCheck.IF_RESPONDING);
-    String text = DocumentDecoder.unfenced(requireNonNullElse(form.text("document"), ""));
+    String text = requireNonNullElse(form.text("document"), "");
     form.tryEdit(() -> {
       if (CsvServerList.isServerList(text)) {
         CsvServerList serverList = CsvServerList.read(text);

@@ -169,7 +169,7 @@ public class SignInPage {
   }
 
   /** Returns whether the LDAP server or the control database was unavailable. */
-  public boolean isAway() {
+  public boolean isUnavailable() {
     return signInUnavailable;
   }
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.playback;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -23,6 +24,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.domain.PolicyValidator;
 import org.failoverdashboard.web.operations.DecisionItem;
 import org.failoverdashboard.web.rest.RequestBodies;
 import org.jspecify.annotations.Nullable;
@@ -73,12 +75,15 @@ public class DecisionReplayResource {
       throw new InvalidInputException("policy", "is empty; name at least one value to change");
     }
     // Validate the policy even if there is nothing to replay.
-    policy.over(cluster.policy());
+    PolicyValidator.apply(policy, cluster.policy());
     PastTimeRange pastTimeRange =
         PastTimeRange.parse(replayForm.from(), replayForm.to(), MAX_RANGE, time.now());
     DecisionReplay decisionReplay =
         replayService.redecide(
-            name, pastTimeRange.from(), pastTimeRange.to(), pastPolicy -> policy.over(pastPolicy));
+            name,
+            pastTimeRange.from(),
+            pastTimeRange.to(),
+            pastPolicy -> PolicyValidator.apply(policy, pastPolicy));
     return RedecisionItem.of(name, decisionReplay);
   }
 
@@ -108,7 +113,7 @@ public class DecisionReplayResource {
     /** A moment, decided about twice. */
     record Step(
         Instant at,
-        String observer,
+        @JsonProperty("observer") String observer,
         String recordedRule,
         Seen seen,
         DecisionItem decided,

@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.playback;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.history.api.charts.Chart;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record PlaybackItem(
     Instant from,
     Instant to,
-    @Nullable String observer,
+    @JsonProperty("observer") @Nullable String observer,
     boolean complete,
     List<Frame> frames,
     List<NodeNumbers> numbers) {

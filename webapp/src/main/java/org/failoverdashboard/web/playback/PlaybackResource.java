@@ -13,10 +13,8 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.playback.PointInTimeService;
-import org.failoverdashboard.history.api.playback.TimeOutOfRangeException;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for playing back a cluster's history. */
@@ -43,14 +41,10 @@ public class PlaybackResource {
           @Nullable String to) {
     PastTimeRange pastTimeRange =
         PastTimeRange.parse(from, to, PointInTimeService.MAX_PLAYBACK_DURATION, time.now());
-    try {
-      return pointInTimeService
-          .playback(name, pastTimeRange.from(), pastTimeRange.to())
-          .map(PlaybackItem::of)
-          .orElseThrow(
-              () -> new NotFoundException("No cluster called " + name + " was ever monitored."));
-    } catch (TimeOutOfRangeException outOfRange) {
-      throw new InvalidInputException("from", outOfRange.reason());
-    }
+    return pointInTimeService
+        .playback(name, pastTimeRange.from(), pastTimeRange.to())
+        .map(PlaybackItem::of)
+        .orElseThrow(
+            () -> new NotFoundException("No cluster called " + name + " was ever monitored."));
   }
 }

@@ -3,7 +3,6 @@ package org.failoverdashboard.web.playback;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
-import jakarta.ws.rs.NotFoundException;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
@@ -36,9 +35,7 @@ public class ProfileComparisonResource {
           "Replays up to 2,000 of the newest recorded decisions from the last 90 days with each profile's default delays. Suspicions that history cannot decide are counted as undetermined. Changes nothing.")
   @APIResponse(responseCode = "200", description = "The counts for each profile")
   public ProfileComparison compareProfiles(@PathParam("name") String name) {
-    if (inventory.cluster(name).isEmpty()) {
-      throw new NotFoundException("There is no cluster called " + name + ".");
-    }
+    inventory.requireCluster(name);
     return replayService.compareProfiles(name, time.now().minus(COMPARISON_PERIOD));
   }
 }

@@ -8,16 +8,14 @@ import java.sql.SQLTransientException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.ExceptionCauses;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
-import org.failoverdashboard.history.api.events.UnknownStreamException;
 import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
@@ -26,7 +24,6 @@ import org.failoverdashboard.regions.api.errors.StaleVersionException;
 /** Maps exceptions to problem documents. */
 public final class ProblemFactory {
   private static final int SERVICE_UNAVAILABLE = 503;
-  private static final int MAX_CAUSE_DEPTH = 20;
 
   /** The SQLSTATE of a statement that timed out or was cancelled. */
   private static final String QUERY_CANCELED_SQLSTATE = "57014";
@@ -45,7 +42,7 @@ public final class ProblemFactory {
           Optional.of(invalidInputProblem(List.of(ParseErrors.explain(parseError))));
       case InventoryConflictException conflict ->
           Optional.of(conflictProblem(conflict.violation()));
-      case NotInInventoryException _, UnknownIncidentException _, UnknownStreamException _ ->
+      case NotInInventoryException _, UnknownIncidentException _ ->
           Optional.of(Problem.of("not-found", 404, "Not found", message));
       case StaleVersionException _ ->
           Optional.of(Problem.of("changed-meanwhile", 412, "Version conflict", message));
@@ -68,15 +65,10 @@ public final class ProblemFactory {
 
   /** Returns a problem if any cause shows that the control database is unavailable. */
   static Optional<Problem> findUnavailableProblem(Throwable failure) {
-    return causes(failure)
+    return ExceptionCauses.of(failure)
         .flatMap(cause -> of(cause).stream())
         .filter(problem -> problem.status() == SERVICE_UNAVAILABLE)
         .findFirst();
-  }
-
-  /** Returns the failure and its causes. The depth is limited because causes can form a cycle. */
-  private static Stream<Throwable> causes(Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSE_DEPTH);
   }
 
   /** Returns the problem for a throttled request. */
@@ -181,13 +173,12 @@ public final class ProblemFactory {
 
   /** Distinguishes an unavailable control database from a statement error. */
   public static boolean isDatabaseUnavailable(Throwable failure) {
-    return causes(failure)
-        .filter(SQLException.class::isInstance)
-        .limit(1)
-        .anyMatch(cause -> isDatabaseUnavailable((SQLException) cause));
+    return ExceptionCauses.find(failure, SQLException.class)
+        .filter(ProblemFactory::isUnavailable)
+        .isPresent();
   }
 
-  private static boolean isDatabaseUnavailable(SQLException failure) {
+  private static boolean isUnavailable(SQLException failure) {
     return failure instanceof SQLTransientException
         || failure instanceof SQLRecoverableException
         || SqlErrors.isOutage(failure)

@@ -16,7 +16,6 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.charts.ChartAnnotation;
 import org.failoverdashboard.history.api.charts.ChartService;
-import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 
@@ -63,11 +62,7 @@ public class ChartAnnotationsResource {
               + " the minute in which its lag began, according to the stored samples.")
   @APIResponse(responseCode = "200", description = "Annotations in chronological order")
   public MarksItem marks(@PathParam("cluster") String name, @BeanParam RangeQuery range) {
-    Cluster cluster =
-        inventory
-            .cluster(name)
-            .orElseThrow(
-                () -> new NotInInventoryException("There is no cluster called " + name + "."));
+    Cluster cluster = inventory.requireCluster(name);
     RangeQuery.Range requestedRange = range.parse(time.now());
     return new MarksItem(
         name,

@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.rest;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record ChartItem(
     String cluster,
     String node,
-    @Nullable String observer,
+    @JsonProperty("observer") @Nullable String observer,
     String level,
     Instant from,
     Instant to,

@@ -56,19 +56,14 @@ public class ChartsResource {
     NodeId id = requireNode(cluster, node).id();
     RangeQuery.Range timeRange = range.parse(time.now());
     Chart chart =
-        stages
-            ? chartService.chartWithStages(
-                id, observer, timeRange.from(), timeRange.to(), timeRange.points())
-            : chartService.chart(
-                id, observer, timeRange.from(), timeRange.to(), timeRange.points());
+        chartService.chart(
+            id, observer, timeRange.from(), timeRange.to(), timeRange.points(), stages);
     return ChartItem.of(cluster, node, chart);
   }
 
   private Node requireNode(String cluster, String node) {
     return inventory
-        .cluster(cluster)
-        .orElseThrow(
-            () -> new NotInInventoryException("There is no cluster called " + cluster + "."))
+        .requireCluster(cluster)
         .node(node)
         .orElseThrow(() ->
             new NotInInventoryException(

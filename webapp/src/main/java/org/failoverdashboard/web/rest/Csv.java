@@ -1,15 +1,15 @@
 package org.failoverdashboard.web.rest;
 
+import java.util.stream.Stream;
+import org.apache.commons.csv.CSVFormat;
+
 /** Formats user text for CSV downloads (RFC 4180). */
 public final class Csv {
   private Csv() {}
 
-  /** Quotes a cell and prefixes formulas with an apostrophe (OWASP, "CSV Injection"). */
-  public static String cell(String text) {
-    boolean looksLikeFormula = !text.isEmpty() && "=+-@\t\r".indexOf(text.charAt(0)) >= 0;
-    String sanitizedText = looksLikeFormula ? "'" + text : text;
-    boolean needsNoQuotes =
-        sanitizedText.chars().noneMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r');
-    return needsNoQuotes ? sanitizedText : '"' + sanitizedText.replace("\"", "\"\"") + '"';
+  /** Joins cells, and prefixes formulas with an apostrophe (OWASP, "CSV Injection"). */
+  public static String cells(String... texts) {
+    return CSVFormat.RFC4180.format(
+        Stream.of(texts).map(text -> text.replaceFirst("^[=+@\\t\\r-]", "'$0")).toArray());
   }
 }

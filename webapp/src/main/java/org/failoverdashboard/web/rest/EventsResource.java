@@ -21,7 +21,7 @@ import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.history.api.events.UnknownStreamException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +99,7 @@ public class EventsResource {
           limit);
     }
     if (!isVisible(visibleClusters, stream)) {
-      throw new UnknownStreamException(stream);
+      throw unknownStream(stream);
     }
     return log.correlatedWith(correlationId, Set.of(stream), before, limit);
   }
@@ -122,7 +122,7 @@ public class EventsResource {
     List<RecordedEvent> page = streamVisible ? log.page(stream, before, limit) : List.of();
     boolean streamExists = !page.isEmpty() || before != null || streamExists(stream);
     if (!streamVisible || !streamExists) {
-      throw new UnknownStreamException(stream);
+      throw unknownStream(stream);
     }
     return page;
   }
@@ -146,5 +146,9 @@ public class EventsResource {
     return visibleClusters.clusters().stream()
         .map(DomainEvent::clusterStream)
         .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static NotInInventoryException unknownStream(String stream) {
+    return new NotInInventoryException("There is no stream " + stream + ".");
   }
 }

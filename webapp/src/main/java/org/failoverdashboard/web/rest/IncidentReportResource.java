@@ -113,7 +113,7 @@ public class IncidentReportResource {
   }
 
   @POST
-  @Path("{id}/take")
+  @Path("{id}/acknowledge")
   @Operation(
       summary = "Acknowledge an incident",
       description =

@@ -1,10 +1,7 @@
 package org.failoverdashboard.web.rest;
 
 import java.io.IOException;
-import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.failoverdashboard.failover.api.LostRows;
 
 /** Names a download of lost rows, and formats it as CSV. */
@@ -15,7 +12,9 @@ final class LostRowsFile {
 
   /** As in PostgreSQL's CSV format, NULL is an empty cell and an empty string is quoted. */
   static void writeCsv(LostRows table, Appendable out) throws IOException {
-    out.append("lost_xid,lost_operation,").append(join(table.columns(), Csv::cell)).append("\r\n");
+    out.append("lost_xid,lost_operation,")
+        .append(Csv.cells(table.columns().toArray(String[]::new)))
+        .append("\r\n");
     for (LostRows.Row row : table.rows()) {
       out.append(row.xid() + "," + operationName(row.origin()));
       for (String value : row.values()) {
@@ -26,10 +25,7 @@ final class LostRowsFile {
   }
 
   private static String formatCell(String value) {
-    if (value.isEmpty()) {
-      return "\"\"";
-    }
-    return NUMBER_PATTERN.matcher(value).matches() ? value : Csv.cell(value);
+    return NUMBER_PATTERN.matcher(value).matches() ? value : Csv.cells(value);
   }
 
   private static String operationName(LostRows.Origin origin) {
@@ -46,9 +42,5 @@ final class LostRowsFile {
         + table.table().replaceAll("\\W", "_")
         + (table.complete() ? "." : "-incomplete.")
         + extension;
-  }
-
-  private static String join(List<String> names, UnaryOperator<String> format) {
-    return names.stream().map(format).collect(Collectors.joining(","));
   }
 }

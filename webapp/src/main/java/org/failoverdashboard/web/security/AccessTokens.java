@@ -103,8 +103,8 @@ final class AccessTokens {
     claims.setIssuer(ISSUER);
     claims.setAudience(AUDIENCE);
     claims.setJwtId(idGenerator.next().toString());
-    claims.setSubject(session.person());
-    claims.setClaim(USERNAME_CLAIM, session.person());
+    claims.setSubject(session.user());
+    claims.setClaim(USERNAME_CLAIM, session.user());
     claims.setClaim(STAMP_CLAIM, session.stamp());
     claims.setClaim(SESSION_CLAIM, session.id().toString());
     claims.setClaim(SESSION_EXPIRY_CLAIM, session.ends().toEpochMilli());

@@ -65,7 +65,7 @@ public class AuthenticationEvents {
   void wrongPassword(String user, String address) {
     record(
         "access.password.wrong",
-        Actor.person(nameOrUnknown(user)),
+        Actor.user(nameOrUnknown(user)),
         "Wrong name or password from " + address,
         Map.of("address", address));
   }
@@ -86,7 +86,7 @@ public class AuthenticationEvents {
     if (recentRejections.asMap().putIfAbsent(now, true) == null) {
       record(
           rejection.kind().eventType(),
-          Actor.person(rejection.name()),
+          Actor.user(rejection.name()),
           rejection.reason(),
           Map.of("address", rejection.address()));
     }

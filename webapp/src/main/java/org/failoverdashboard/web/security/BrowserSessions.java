@@ -116,7 +116,7 @@ public class BrowserSessions {
     return sessionService.isRevoked(session.id())
         ? Optional.empty()
         : identityResolver
-            .current(session.person(), session.stamp())
+            .current(session.user(), session.stamp())
             .map(identity -> identity.withSession(session));
   }
 

@@ -1,6 +1,8 @@
 package org.failoverdashboard.web.sso;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Locale;
+import org.failoverdashboard.common.StoredNames;
 
 /** The reasons why an OIDC or LDAP sign-in can fail, with the message for the sign-in page. */
 public enum SignInRefusal {
@@ -30,8 +32,11 @@ public enum SignInRefusal {
   PASSWORD_OVER(
       "Your directory password has expired or must be changed. Change it, then sign in again."),
   DISABLED("Your account is disabled. Ask %s to enable it on the Access page."),
-  AWAY("The identity provider is unavailable. Try again in a minute, or sign in with a password."),
-  DATABASE_AWAY(
+  @JsonProperty("AWAY")
+  PROVIDER_UNAVAILABLE(
+      "The identity provider is unavailable. Try again in a minute, or sign in with a password."),
+  @JsonProperty("DATABASE_AWAY")
+  DATABASE_UNAVAILABLE(
       "Single sign-on requires the control database, which is unavailable. The"
           + " administrator defined in the configuration can still sign in with a password."),
   BUSY("Too many sign-ins are in progress. Try again in a few seconds."),
@@ -45,7 +50,7 @@ public enum SignInRefusal {
 
   /** Returns the value used in URLs. */
   public String word() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return StoredNames.of(this).toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /**

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.common.errors.ExceptionCauses;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.threads.ManagedThreads;
@@ -168,9 +169,9 @@ public class ControlDatabaseMigrator {
       return true;
     } catch (FlywaySqlUnableToConnectToDbException unreachable) {
       state.markWaiting("The control database cannot be reached: " + describeFailure(unreachable));
-      reportOutage(rootCause(unreachable));
+      reportOutage(ExceptionCauses.root(unreachable));
     } catch (FlywayException failure) {
-      if (hasSqlState(LOCK_NOT_AVAILABLE_SQLSTATE, rootCause(failure))) {
+      if (hasSqlState(LOCK_NOT_AVAILABLE_SQLSTATE, ExceptionCauses.root(failure))) {
         state.markWaiting(
             "The control database's tables are in use, for example by a backup. The"
                 + " migration continues when the locks are released.");
@@ -213,7 +214,7 @@ public class ControlDatabaseMigrator {
       Sql.execute(appDataSource, "select pg_logical_emit_message(true, 'failover-dashboard', '')");
     } catch (SQLException failure) {
       // The migration reports other errors, such as a rejected login, with their remedy.
-      if (rootCause(failure) instanceof SocketTimeoutException) {
+      if (ExceptionCauses.root(failure) instanceof SocketTimeoutException) {
         state.markWaiting(
             "The control database does not complete commits. Check its synchronous standbys.");
         reportOutage(failure);
@@ -223,20 +224,12 @@ public class ControlDatabaseMigrator {
     return true;
   }
 
-  private static Throwable rootCause(Throwable failure) {
-    Throwable rootCause = failure;
-    while (rootCause.getCause() != null) {
-      rootCause = rootCause.getCause();
-    }
-    return rootCause;
-  }
-
   private static boolean hasSqlState(String state, Throwable rootCause) {
     return rootCause instanceof SQLException sql && state.equals(sql.getSQLState());
   }
 
   private static String describeFailure(Throwable failure) {
-    Throwable rootCause = rootCause(failure);
+    Throwable rootCause = ExceptionCauses.root(failure);
     String message = String.valueOf(rootCause.getMessage()).lines().findFirst().orElse("");
     return hasSqlState(NO_PRIVILEGE_SQLSTATE, rootCause)
         ? message + ". Set FAILOVER_DB_USER or FAILOVER_DB_OWNER_USER to the owner of the database."

@@ -1,17 +1,26 @@
 package org.failoverdashboard.web.table;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
+import org.failoverdashboard.common.errors.InvalidInputException;
 
 /**
- * The rows of a text with separated values (RFC 4180, with any separator).
+ * A row of a text with separated values.
  *
  * @param line the first line of the row in the text, from 1 on
- * @param sources the cells with their quotes, but without the whitespace around them
- * @param open a quote in it is never closed, and has taken in all rows below
+ * @param source the text of the row, with its quotes
  */
-record CsvRow(int line, List<String> sources, boolean open) {
+record CsvRow(int line, List<String> values, String source) {
+  static final String QUOTE_REASON =
+      "has an unclosed quote, or text outside the quotes of a value. Put the whole value in quotes,"
+          + " and double each quote inside it";
+
   /**
    * Leading and trailing invisible characters, including those that {@link String#strip} leaves.
    * The lookbehind keeps the time linear for a long run of them inside a value.
@@ -19,13 +28,9 @@ record CsvRow(int line, List<String> sources, boolean open) {
   private static final Pattern PADDING_PATTERN =
       Pattern.compile("^[\\p{Z}\\p{C}]++|(?<![\\p{Z}\\p{C}])[\\p{Z}\\p{C}]++\\z");
 
-  CsvRow {
-    sources = List.copyOf(sources);
-  }
-
   /** Returns the number of cells up to the last one that is not empty. */
   int width() {
-    int width = sources.size();
+    int width = values.size();
     while (width > 0 && cell(width - 1).isEmpty()) {
       width--;
     }
@@ -34,73 +39,35 @@ record CsvRow(int line, List<String> sources, boolean open) {
 
   /** Returns a value without the whitespace around it, even if that is inside the quotes. */
   String cell(int column) {
-    return strip(exactCell(column));
+    return PADDING_PATTERN.matcher(value(column)).replaceAll("");
   }
 
   /** Returns a value with all whitespace that is inside the quotes. */
-  String exactCell(int column) {
-    String source = source(column);
-    return isQuoted(source)
-        ? source.substring(1, source.length() - 1).replace("\"\"", "\"")
-        : source;
+  String value(int column) {
+    return column < values.size() ? values.get(column) : "";
   }
 
-  String source(int column) {
-    return column < sources.size() ? sources.get(column) : "";
+  boolean isQuoted(int column) {
+    return source.contains('"' + value(column).replace("\"", "\"\"") + '"');
   }
 
-  /** Whether the cell continues after its closing quote, as in {@code "a"b}. */
-  boolean hasTextAfterQuote(int column) {
-    return source(column).startsWith("\"") && !isQuoted(source(column));
-  }
-
-  private static boolean isQuoted(String source) {
-    return source.length() > 1
-        && source.startsWith("\"")
-        && source.endsWith("\"")
-        && !source.substring(1, source.length() - 1).replace("\"\"", "").contains("\"");
-  }
-
-  /** Splits a text into rows. A quoted cell may contain separators and line breaks. */
-  static List<CsvRow> parse(String text, char separator) {
+  /**
+   * @throws InvalidInputException for a quote that the format does not allow
+   */
+  static List<CsvRow> parse(String text, CSVFormat format) {
+    List<String> lines = text.lines().toList();
     List<CsvRow> rows = new ArrayList<>();
-    List<String> sources = new ArrayList<>();
-    int cellStart = 0;
-    boolean cellBlank = true;
-    boolean inQuotes = false;
-    int lineNumber = 1;
-    int startLine = 1;
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '\n') {
-        lineNumber++;
+    int linesRead = 0;
+    try (CSVParser parser = CSVParser.parse(text, format)) {
+      for (CSVRecord record : parser) {
+        int lastLine = Math.min((int) parser.getCurrentLineNumber(), lines.size());
+        String source = String.join("\n", lines.subList(linesRead, lastLine));
+        rows.add(new CsvRow(linesRead + 1, record.toList(), source));
+        linesRead = lastLine;
       }
-      if (inQuotes) {
-        if (text.startsWith("\"\"", i)) {
-          i++;
-        } else if (c == '"') {
-          inQuotes = false;
-        }
-      } else if (c == separator || c == '\n') {
-        sources.add(strip(text.substring(cellStart, i)));
-        cellStart = i + 1;
-        cellBlank = true;
-        if (c == '\n') {
-          rows.add(new CsvRow(startLine, sources, false));
-          sources = new ArrayList<>();
-          startLine = lineNumber;
-        }
-      } else if (cellBlank && !strip(Character.toString(text.codePointAt(i))).isEmpty()) {
-        cellBlank = false;
-        inQuotes = c == '"';
-      }
+    } catch (IOException | UncheckedIOException _) {
+      throw new InvalidInputException("", "(line " + (linesRead + 1) + ") " + QUOTE_REASON);
     }
-    sources.add(strip(text.substring(cellStart)));
-    rows.add(new CsvRow(startLine, sources, inQuotes));
     return rows;
-  }
-
-  private static String strip(String text) {
-    return text.isEmpty() ? text : PADDING_PATTERN.matcher(text).replaceAll("");
   }
 }

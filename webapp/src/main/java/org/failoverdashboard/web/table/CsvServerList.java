@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.commons.csv.CSVFormat;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.common.text.TypographicQuotes;
@@ -124,9 +125,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
     Map<String, Integer> clusterIndexes = new HashMap<>();
     Map<ServerListColumn, Object> previousValues = new EnumMap<>(COLUMN_DEFAULTS);
     for (CsvRow row : sheet.rows()) {
-      if (row.open()) {
-        violations.add(new Violation("", "(line " + row.line() + ") has an unclosed quote"));
-      } else if (row.width() > sheet.width()) {
+      if (row.width() > sheet.width()) {
         violations.add(
             new Violation(
                 "",
@@ -298,29 +297,34 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
 
   private static Optional<Sheet> parseSheet(String text) {
     String normalizedText = text.replaceAll("\r\n?", "\n");
-    return SEPARATORS
-        .chars()
-        .mapToObj(separator -> CsvRow.parse(normalizedText, (char) separator))
-        .flatMap(rows -> findHeader(rows).stream())
-        .findFirst();
-  }
-
-  private static Optional<Sheet> findHeader(List<CsvRow> rows) {
-    for (int i = 0; i < Math.min(rows.size(), MAX_HEADER_ROW); i++) {
-      CsvRow row = rows.get(i);
-      List<Optional<ServerListColumn>> headers =
-          IntStream.range(0, row.width())
-              .mapToObj(row::cell)
-              .map(ServerListColumn::fromHeader)
-              .toList();
-      if (headers.contains(Optional.of(ServerListColumn.CLUSTER))
-          && (headers.contains(Optional.of(ServerListColumn.HOST))
-              || headers.contains(Optional.of(ServerListColumn.NODE)))) {
-        return Optional.of(
-            new Sheet(parseColumns(row), row.width(), rows.subList(i + 1, rows.size())));
+    for (char separator : SEPARATORS.toCharArray()) {
+      CSVFormat.Builder format =
+          CSVFormat.RFC4180.builder().setDelimiter(separator).setIgnoreSurroundingSpaces(true);
+      CSVFormat strict = format.get();
+      // With the wrong separator, correct quotes seem to be misplaced.
+      CSVFormat lenient =
+          format.setTrailingData(true).setLenientEof(true).setMaxRows(MAX_HEADER_ROW).get();
+      List<CsvRow> firstRows = CsvRow.parse(normalizedText, lenient);
+      for (int i = 0; i < firstRows.size(); i++) {
+        CsvRow row = firstRows.get(i);
+        if (isHeader(row)) {
+          List<CsvRow> rows = CsvRow.parse(normalizedText, strict);
+          return Optional.of(
+              new Sheet(parseColumns(row), row.width(), rows.subList(i + 1, rows.size())));
+        }
       }
     }
     return Optional.empty();
+  }
+
+  private static boolean isHeader(CsvRow row) {
+    List<ServerListColumn> headers =
+        IntStream.range(0, row.width())
+            .mapToObj(row::cell)
+            .flatMap(header -> ServerListColumn.fromHeader(header).stream())
+            .toList();
+    return headers.contains(ServerListColumn.CLUSTER)
+        && (headers.contains(ServerListColumn.HOST) || headers.contains(ServerListColumn.NODE));
   }
 
   /** One that is not known may be a word for something that would be left out unseen. */
@@ -330,7 +334,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
     String line = "(line " + headers.line() + ") ";
     String unknownColumn =
         line + "is not a known column; valid columns: " + ServerListColumn.listNames();
-    for (int i = 0; i < headers.sources().size(); i++) {
+    for (int i = 0; i < headers.values().size(); i++) {
       String header = headers.cell(i);
       ServerListColumn column = ServerListColumn.fromHeader(header).orElse(null);
       if (column == null && !header.isEmpty()) {
@@ -371,15 +375,17 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
     }
 
     private Optional<String> findSyntaxError(int index) {
-      if (DocumentDecoder.hasInvalidCharacter(row.source(index))) {
+      if (DocumentDecoder.hasInvalidCharacter(row.cell(index))) {
         return Optional.of(DocumentDecoder.INVALID_CHARACTER_REASON);
       }
-      if (row.hasTextAfterQuote(index)) {
-        return Optional.of(
-            "continues after its closing quote. Put the whole value in quotes, and double each"
-                + " quote inside it");
+      if (row.isQuoted(index)) {
+        return Optional.empty();
       }
-      return TypographicQuotes.enclose(row.source(index))
+      // The parser does not recognize a quote after an invisible character.
+      if (row.cell(index).startsWith("\"")) {
+        return Optional.of(CsvRow.QUOTE_REASON);
+      }
+      return TypographicQuotes.enclose(row.cell(index))
           ? Optional.of(
               "is in typographic quotes. Use straight quotes instead, or add them around the"
                   + " value if the typographic quotes are part of it")
@@ -389,9 +395,10 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
     /** Unlike other values, a quoted password keeps its leading and trailing whitespace. */
     private @Nullable String parsePassword() {
       Integer columnIndex = columns.get(ServerListColumn.PASSWORD);
-      return columnIndex == null || row.cell(columnIndex).isEmpty()
-          ? null
-          : row.exactCell(columnIndex);
+      String password = text(ServerListColumn.PASSWORD);
+      return columnIndex != null && password != null && row.isQuoted(columnIndex)
+          ? row.value(columnIndex)
+          : password;
     }
 
     /** Names exist in lower case only; spreadsheets like to begin with a capital. */

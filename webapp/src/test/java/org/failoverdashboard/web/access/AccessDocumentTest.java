@@ -12,7 +12,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.web.access.AccessRule.EntryPointType;
-import org.failoverdashboard.web.rest.PathAliases;
 import org.junit.jupiter.api.Test;
 
 /** Checks the permission tables in the manual against the code. */
@@ -56,14 +55,6 @@ class AccessDocumentTest {
         .collect(Collectors.joining("\n", "", "\n"));
   }
 
-  private static String formatName(AccessRule row) {
-    if (row.way() != EntryPointType.REST) {
-      return row.name();
-    }
-    int path = row.name().indexOf('/');
-    return row.name().substring(0, path) + PathAliases.toStandard(row.name().substring(path));
-  }
-
   private static String formatScope(AccessRule row) {
     return switch (row.reach()) {
       case INSTALLATION -> "";
@@ -81,6 +72,6 @@ class AccessDocumentTest {
     String roles =
         allowedRoles.size() == Role.values().length ? "all" : String.join(", ", allowedRoles);
     return "| `%s` | %s | %s |"
-        .formatted(formatName(row), row.self() ? "own account" : roles, formatScope(row));
+        .formatted(row.name(), row.self() ? "own account" : roles, formatScope(row));
   }
 }

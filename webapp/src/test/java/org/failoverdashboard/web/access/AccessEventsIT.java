@@ -41,9 +41,9 @@ final class AccessEventsIT {
     String userJson =
         "{\"name\":\"traceless\",\"password\":\"a long one for somebody\",\"grants\":[\"admin\"]}";
 
-    assertThat(admin.rest("POST", "/people", userJson).statusCode()).isGreaterThanOrEqualTo(500);
+    assertThat(admin.rest("POST", "/users", userJson).statusCode()).isGreaterThanOrEqualTo(500);
 
-    assertThat(admin.rest("GET", "/people", "").body()).doesNotContain("traceless");
+    assertThat(admin.rest("GET", "/users", "").body()).doesNotContain("traceless");
   }
 
   @Test

@@ -4,17 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import javax.crypto.spec.SecretKeySpec;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
@@ -28,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What people try who mean no good, at the running program: no way in, and never a 5xx. */
 @Tag("access")
 final class AttacksIT {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final int SERVER_ERROR = 500;
 
   private final DashboardServer dashboardServer = RunningSystem.get().dashboard().program();
@@ -163,13 +157,11 @@ final class AttacksIT {
   @Test
   void redirectsIgnoreSpoofedHostHeaders() throws Exception {
     HttpResponse<String> response =
-        HTTP.send(
+        Visitor.send(
             HttpRequest.newBuilder(dashboardServer.uri().resolve("/incidents"))
                 .header("$WSSN", "elsewhere.example.com")
                 .header("$WSSP", "444")
-                .header("$WSSC", "https")
-                .build(),
-            BodyHandlers.ofString());
+                .header("$WSSC", "https"));
 
     assertThat(response.headers().firstValue("Location").orElseThrow())
         .contains("/login.xhtml")
@@ -177,14 +169,9 @@ final class AttacksIT {
   }
 
   private int importDocument(String type, String document) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(
-                URI.create(dashboardServer.uri() + "/api/v1/inventory/import?dry_run=true"))
-            .header("Authorization", Objects.requireNonNull(admin.authorization()))
-            .header("Content-Type", type)
-            .POST(BodyPublishers.ofString(document))
-            .build();
-    return HTTP.send(request, BodyHandlers.discarding()).statusCode();
+    HttpRequest.Builder request =
+        admin.requestTo("/api/v1/inventory/import?dry_run=true").header("Content-Type", type);
+    return Visitor.send(request.POST(BodyPublishers.ofString(document))).statusCode();
   }
 
   @ParameterizedTest
@@ -193,7 +180,7 @@ final class AttacksIT {
         "/events?stream=%27%20or%201=1--",
         "/events?limit=1%3B%20drop%20table%20event",
         "/clusters/orders%27%3B--/status",
-        "/people/%27%20or%20%271%27=%271",
+        "/users/%27%20or%20%271%27=%271",
         "/keys?limit=1&cursor=%27%3B--",
         "/clusters/%00",
         "/clusters/orders/nodes/%0d%0aSet-Cookie:%20a=b"
@@ -218,15 +205,9 @@ final class AttacksIT {
 
   @Test
   void rejectsCrossOriginWebSocket() {
-    assertThatThrownBy(() ->
-            HTTP.newWebSocketBuilder()
-                .header("Authorization", Objects.requireNonNull(admin.authorization()))
-                .header("Origin", "https://elsewhere.example")
-                .buildAsync(
-                    URI.create(
-                        dashboardServer.uri().toString().replace("http", "ws") + "/ws/v1/live"),
-                    new WebSocket.Listener() {})
-                .get(20, TimeUnit.SECONDS))
+    WebSocket.Builder socket = admin.webSocket().header("Origin", "https://elsewhere.example");
+
+    assertThatThrownBy(() -> new Visitor.Listening().connect(socket, admin.base()))
         .hasMessageContaining("WebSocketHandshakeException");
   }
 

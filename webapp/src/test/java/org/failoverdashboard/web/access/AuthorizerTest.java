@@ -78,7 +78,7 @@ class AuthorizerTest {
 
   @Test
   void temporaryPasswordMustBeChangedFirst() {
-    Identity newUser = Identity.person("new", List.of(RoleGrant.everywhere(Role.ADMIN)), true, 0);
+    Identity newUser = Identity.user("new", List.of(RoleGrant.everywhere(Role.ADMIN)), true, 0);
 
     assertThat(PermissionTable.all())
         .allMatch(row ->
@@ -88,14 +88,14 @@ class AuthorizerTest {
 
   @Test
   void deniesEntryPointWithoutRule() {
-    Identity admin = Identity.person("admin", List.of(RoleGrant.everywhere(Role.ADMIN)), false, 0);
+    Identity admin = Identity.user("admin", List.of(RoleGrant.everywhere(Role.ADMIN)), false, 0);
 
     assertThat(Authorizer.decide(admin, Optional.empty(), null)).isEqualTo(AccessDecision.UNKNOWN);
   }
 
   private static AccessDecision decide(
       AccessRule row, @Nullable String cluster, RoleGrant... grants) {
-    Identity identity = Identity.person("jane", List.of(grants), false, 0);
+    Identity identity = Identity.user("jane", List.of(grants), false, 0);
     return Authorizer.decide(identity, Optional.of(row), cluster);
   }
 }

@@ -12,7 +12,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Somebody with cookies, as a browser keeps them, but without a browser. */
 public final class Browser {
@@ -69,13 +68,8 @@ public final class Browser {
   }
 
   Visitor.Listening listen() throws Exception {
-    Visitor.Listening listening =
-        new Visitor.Listening(
-            new CompletableFuture<>(), new CompletableFuture<>(), new StringBuffer());
-    http.newWebSocketBuilder()
-        .header("Origin", baseUri.toString())
-        .buildAsync(URI.create(baseUri.toString().replace("http", "ws") + "/ws/v1/live"), listening)
-        .get(20, TimeUnit.SECONDS);
+    Visitor.Listening listening = new Visitor.Listening();
+    listening.connect(http.newWebSocketBuilder().header("Origin", baseUri.toString()), baseUri);
     return listening;
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.SoftAssertions;
 import org.failoverdashboard.embedded.DashboardServer;
@@ -36,13 +35,7 @@ final class DatabaseAwayIT {
   private static final String KEY_JSON = "{\"name\":\"away-key\",\"grants\":[\"viewer\"]}";
   private static final String REGION_JSON =
       "{\"code\":\"away-2\",\"name\":\"Away\",\"latitude\":1,\"longitude\":1}";
-  private static final String INVENTORY_JSON =
-      """
-      {"regions":[{"code":"away-region","name":"Away","latitude":1,"longitude":1}],
-       "clusters":[{"name":"away","paused":true,"nodes":[{"name":"away-1",
-         "region":"away-region","role":"primary","host":"127.0.0.1","port":1,
-         "user":"nobody","password":"nobody"}]}]}
-      """;
+  private static final String INVENTORY_JSON = Staff.inventoryJson("away", "nobody");
 
   private final RunningSystem system = RunningSystem.get();
   private final DashboardServer dashboardServer = start();
@@ -80,9 +73,7 @@ final class DatabaseAwayIT {
     } else {
       database.start();
     }
-    system.await(
-        "the program to work again",
-        () -> !isOutageReported() && canWrite() ? Optional.of("") : Optional.empty());
+    system.awaitCondition("the program to work again", () -> !isOutageReported() && canWrite());
   }
 
   @Test
@@ -141,9 +132,9 @@ final class DatabaseAwayIT {
   void writesReturnDatabaseUnavailableProblem() throws Exception {
     stopDatabase();
 
-    assertUnavailable(admin.rest("POST", "/people", USER_JSON));
-    assertUnavailable(admin.rest("PUT", "/people/away.jane", "{\"disabled\":true}"));
-    assertUnavailable(admin.rest("DELETE", "/people/away.jane", ""));
+    assertUnavailable(admin.rest("POST", "/users", USER_JSON));
+    assertUnavailable(admin.rest("PUT", "/users/away.jane", "{\"disabled\":true}"));
+    assertUnavailable(admin.rest("DELETE", "/users/away.jane", ""));
     assertUnavailable(admin.rest("POST", "/keys", KEY_JSON));
     assertUnavailable(admin.rest("POST", "/regions", REGION_JSON));
     assertUnavailable(admin.rest("GET", "/events", ""));
@@ -156,7 +147,7 @@ final class DatabaseAwayIT {
   @Test
   void unsavedFormIsRedisplayedWithReason() throws Exception {
     FacesForm form =
-        FacesForm.parse(admin.page("/access/people/new").body())
+        FacesForm.parse(admin.page("/access/users/new").body())
             .withField("form:name", "away.form")
             .withField("form:password", "a long one for somebody")
             .withField("form:grants", "viewer")
@@ -178,11 +169,11 @@ final class DatabaseAwayIT {
   void dropsDatabaseConnectionsWhenDatabaseBecomesStandby() throws Exception {
     execute("alter database failover set default_transaction_read_only = on");
     execute("select pg_terminate_backend(pid) from pg_stat_activity where datname = 'failover'");
-    system.await("it to write no more", () -> canWrite() ? Optional.empty() : Optional.of(""));
+    system.awaitCondition("it to write no more", () -> !canWrite());
 
     execute("alter database failover reset default_transaction_read_only");
 
-    system.await("it to write again", () -> canWrite() ? Optional.of("") : Optional.empty());
+    system.awaitCondition("it to write again", this::canWrite);
   }
 
   private void execute(String sql) {
@@ -196,7 +187,7 @@ final class DatabaseAwayIT {
     awaitOutage();
 
     assertSeesDashboard(jane);
-    assertUnavailable(admin.rest("POST", "/people", USER_JSON));
+    assertUnavailable(admin.rest("POST", "/users", USER_JSON));
     assertUnavailable(admin.rest("GET", "/events", ""));
   }
 
@@ -219,7 +210,7 @@ final class DatabaseAwayIT {
   }
 
   private void awaitOutage() throws Exception {
-    system.await("it to be noticed", () -> isOutageReported() ? Optional.of("") : Optional.empty());
+    system.awaitCondition("it to be noticed", this::isOutageReported);
   }
 
   private boolean isOutageReported() throws Exception {
@@ -253,7 +244,7 @@ final class DatabaseAwayIT {
     return path.replace("/clusters/{}", "/clusters/away")
         .replace("/nodes/{}", "/nodes/away-1")
         .replace("/regions/{}", "/regions/away-region")
-        .replace("/people/{}", "/people/away.jane")
+        .replace("/users/{}", "/users/away.jane")
         .replace("{}", "0190b5a0-0000-7000-8000-000000000000");
   }
 }

@@ -3,18 +3,17 @@ package org.failoverdashboard.web.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.web.access.AccessRule.EntryPointType;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.BeforeAll;
@@ -105,7 +104,10 @@ final class EveryCellIT {
       softly.assertThat(button.isOnPage(page)).as("an administrator sees " + button).isTrue();
       FacesForm form =
           button.press(page).withField("form:name", FORGED_NAME).withField("form:grants", "admin");
-      softly.assertThat(anonymous.send(form).statusCode()).as(button + " by nobody").isEqualTo(302);
+      softly
+          .assertThat(anonymous.send(form).statusCode())
+          .as(button + " without authentication")
+          .isEqualTo(302);
       for (Visitor other : unauthorizedUsers(button)) {
         HttpResponse<String> response = other.send(form);
         boolean refused = response.statusCode() == FORBIDDEN || !button.isOnPage(response.body());
@@ -113,7 +115,7 @@ final class EveryCellIT {
       }
     }
     softly.assertAll();
-    for (String listPath : List.of("/inventory", "/people", "/keys")) {
+    for (String listPath : List.of("/inventory", "/users", "/keys")) {
       assertThat(staff.admin().rest("GET", listPath, "").body()).doesNotContain(FORGED_NAME);
     }
   }
@@ -139,7 +141,7 @@ final class EveryCellIT {
     return Map.ofEntries(
         Map.entry("account.xhtml", "/account"),
         Map.entry("access-keys.xhtml", "/access/keys"),
-        Map.entry("access-person.xhtml", "/access/people/cell.viewer"),
+        Map.entry("access-user.xhtml", "/access/users/cell.viewer"),
         Map.entry("alert-settings.xhtml", "/settings/alerts"),
         Map.entry("WEB-INF/pooler-form.xhtml", cluster + "/clients?edit=pooler"),
         Map.entry("WEB-INF/dns-form.xhtml", cluster + "/clients?edit=dns"),
@@ -160,20 +162,10 @@ final class EveryCellIT {
   private static String createReportWithFollowUp() throws Exception {
     String incident = "/incidents/" + RunningSystem.get().ensureIncident();
     staff.admin().rest("POST", incident + "/follow-ups", "{\"what\":\"Look again\"}");
-    return RunningSystem.get()
-        .await(
-            "the follow-up",
-            () ->
-                Optional.of(incident + "/report")
-                    .filter(page -> fetchPage(page).contains("name=\"form:done\"")));
-  }
-
-  private static String fetchPage(String page) {
-    try {
-      return staff.admin().page(page).body();
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
+    String report = incident + "/report";
+    Eventually.holds(
+        "the follow-up", () -> staff.admin().page(report).body().contains("name=\"form:done\""));
+    return report;
   }
 
   @Test
@@ -195,7 +187,7 @@ final class EveryCellIT {
     assertThat(status(operator, "POST", "/clusters/catalog/pause")).isEqualTo(404);
     assertThat(status(operator, "GET", "/clusters/orders/status")).isEqualTo(200);
     assertThat(status(operator, "GET", "/clusters/catalog/status")).isEqualTo(404);
-    assertThat(status(operator, "GET", "/storm-brake")).isEqualTo(FORBIDDEN);
+    assertThat(status(operator, "GET", "/circuit-breaker")).isEqualTo(FORBIDDEN);
     assertThat(status(operator, "PUT", "/clusters/orders/policy")).isEqualTo(FORBIDDEN);
     assertThat(status(operator, "POST", "/clusters/orders%2Fx/pause")).isNotEqualTo(200);
     // Whoever declares a server says where secrets are sent.
@@ -223,7 +215,7 @@ final class EveryCellIT {
     Visitor.Listening listening = viewer.listen();
     assertThat(listening.first().get(20, TimeUnit.SECONDS)).contains("snapshot");
 
-    staff.admin().rest("PUT", "/people/cell.leaves", "{\"disabled\":true}");
+    staff.admin().rest("PUT", "/users/cell.leaves", "{\"disabled\":true}");
 
     assertThat(listening.closed().get(5, TimeUnit.SECONDS)).isEqualTo(1008);
     assertThat(status(viewer, "GET", "/status")).isEqualTo(UNAUTHENTICATED);
@@ -233,21 +225,13 @@ final class EveryCellIT {
   void deniedRequestsAreAudited() throws Exception {
     status(userWithRole(Role.VIEWER), "POST", "/clusters/orders/drill");
 
-    String events =
-        RunningSystem.get()
-            .await(
-                "the event",
-                () -> {
-                  String auditLog = staff.events(100);
-                  return auditLog.contains("drill") ? Optional.of(auditLog) : Optional.empty();
-                });
-
-    assertThat(events).contains("cell.viewer may not POST /clusters/{name}/drill");
+    Eventually.holds("the event", () -> staff.events(100).contains("drill"));
+    assertThat(staff.events(100)).contains("cell.viewer may not POST /clusters/{name}/drill");
   }
 
   @Test
   void theConfiguredAdministratorCannotBeDeleted() throws Exception {
-    assertThat(staff.admin().rest("DELETE", "/people/admin", "").body())
+    assertThat(staff.admin().rest("DELETE", "/users/admin", "").body())
         .contains("is defined in the configuration");
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.net.http.HttpResponse;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
@@ -74,7 +73,7 @@ final class FourEyesIT {
     assertThat(approve(bob, id, approval).statusCode()).isEqualTo(204);
     assertThat(approve(bob, id, approval).statusCode()).isEqualTo(409);
 
-    awaitState(id, "COMPLETED");
+    SYSTEM.awaitCondition("the failover", () -> state(id).equals("COMPLETED"));
     assertThat(SYSTEM.catalog().primary().map(LabNode::name))
         .get()
         .isNotEqualTo(deadPrimary.name());
@@ -119,8 +118,7 @@ final class FourEyesIT {
     Visitor key = new Visitor("key", ann.base(), "Bearer " + createdKey.get("secret").asText());
     assertThat(approve(key, id, approval).statusCode()).isEqualTo(403);
     staff.admin().delete("/keys/" + createdKey.at("/key/id").asText(), "1");
-    assertThat(parseBody(ann.rest("GET", "/operations/" + id, "")).get("state").asText())
-        .isEqualTo("AWAITS_APPROVAL");
+    assertThat(state(id)).isEqualTo("AWAITS_APPROVAL");
   }
 
   private static void assertHiddenFromUnauthorized(String id) throws Exception {
@@ -148,14 +146,6 @@ final class FourEyesIT {
         });
   }
 
-  private static void awaitState(String id, String state) throws Exception {
-    SYSTEM.await(
-        "the state " + state,
-        () ->
-            Optional.of(parseBody(ann.rest("GET", "/operations/" + id, "")).get("state").asText())
-                .filter(state::equals));
-  }
-
   private static void updatePolicy(String overrides) throws Exception {
     String path = "/clusters/catalog/policy";
     String version = staff.admin().rest("GET", path, "").headers().firstValue("ETag").orElseThrow();
@@ -163,6 +153,10 @@ final class FourEyesIT {
         "{%s\"max_loss_bytes\":16777216,\"cool_down_ms\":0,\"warm_up_ms\":0,\"silence_limit_ms\":3000}"
             .formatted(overrides);
     assertThat(staff.admin().put(path, version, body)).isEqualTo(200);
+  }
+
+  private static String state(String id) throws Exception {
+    return parseBody(ann.rest("GET", "/operations/" + id, "")).get("state").asText();
   }
 
   private static JsonNode parseBody(HttpResponse<String> response) throws Exception {

@@ -39,7 +39,7 @@ final class GivenPasswordIT {
                 .admin()
                 .rest(
                     "PUT",
-                    "/people/" + NAME,
+                    "/users/" + NAME,
                     "{\"password\":\"%s\"}".formatted(Staff.TEMPORARY_PASSWORD))
                 .statusCode())
         .isEqualTo(200);
@@ -52,7 +52,7 @@ final class GivenPasswordIT {
   void selfChosenPasswordDoesNotExpire() throws Exception {
     staff.createUser(NAME, "viewer");
 
-    assertThat(staff.admin().rest("GET", "/people/" + NAME, "").body())
+    assertThat(staff.admin().rest("GET", "/users/" + NAME, "").body())
         .contains("\"must_change\":false")
         .doesNotContain("\"password_ends_at\":\"");
   }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
@@ -80,37 +79,25 @@ final class LockOutIT {
   }
 
   /** What is told of wrong passwords of that name; waits until there is something. */
-  private String awaitWrongPasswordEvents(String name) {
+  private String awaitWrongPasswordEvents(String name) throws IOException {
     return RunningSystem.get()
         .await(
             "the event",
-            () -> {
-              List<String> messages = new ArrayList<>();
-              for (JsonNode event : events().path("items")) {
-                boolean wrongPassword = event.path("type").asText().equals("access.password.wrong");
-                if (wrongPassword && event.path("actor").path("name").asText().equals(name)) {
-                  messages.add(event.toString());
-                }
-              }
-              return messages.isEmpty() ? Optional.empty() : Optional.of(messages.getFirst());
-            });
-  }
-
-  private JsonNode events() {
-    try {
-      return JSON.readTree(staff.admin().rest("GET", "/events?stream=access&limit=200", "").body());
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
+            () ->
+                JSON.readTree(staff.events(200))
+                    .path("items")
+                    .valueStream()
+                    .filter(event -> event.path("type").asText().equals("access.password.wrong"))
+                    .filter(event -> event.at("/actor/name").asText().equals(name))
+                    .map(JsonNode::toString)
+                    .findFirst());
   }
 
   @Test
   void wrongPasswordAuditEventOmitsUnknownUsername() throws Exception {
     guessPasswords("my secret typed into the wrong field");
 
-    String events = staff.admin().rest("GET", "/events?stream=access&limit=200", "").body();
-
-    assertThat(events).doesNotContain("my secret");
+    assertThat(staff.events(200)).doesNotContain("my secret");
   }
 
   /** What was answered to each guess, as fast as they can be sent. */

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Test;
 final class OneClusterIT {
   /** Names of the other cluster, of its nodes, of where they stand, and what was said of it. */
   private static final String[] HIDDEN_TEXTS = {
-    "catalog", "eu-west-1", "us-west-2", "Nobody else is to read this"
+    "catalog", "eu-west-1", "us-west-2", "Other users must not read this"
   };
 
-  private static final String REASON_JSON = "{\"reason\":\"Nobody else is to read this\"}";
+  private static final String REASON_JSON = "{\"reason\":\"Other users must not read this\"}";
   private static final Pattern ID = Pattern.compile("\"id\":\"([0-9a-f-]{36})\"");
 
   private static Visitor admin;
@@ -171,7 +171,7 @@ final class OneClusterIT {
     Visitor.Listening before = user.listen();
     assertThat(before.first().get(20, TimeUnit.SECONDS)).doesNotContain("catalog");
 
-    admin.rest("PUT", "/people/part.grows", "{\"grants\":[\"viewer:orders\",\"viewer:catalog\"]}");
+    admin.rest("PUT", "/users/part.grows", "{\"grants\":[\"viewer:orders\",\"viewer:catalog\"]}");
 
     assertThat(before.closed().get(5, TimeUnit.SECONDS)).isEqualTo(1008);
     assertThat(user.listen().first().get(20, TimeUnit.SECONDS)).contains("catalog", "orders");

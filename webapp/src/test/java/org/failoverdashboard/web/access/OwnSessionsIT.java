@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,7 +51,7 @@ final class OwnSessionsIT {
     assertThat(sessions(currentBrowser)).hasSize(1);
     assertThat(currentBrowser.delete(SESSIONS_PATH + "/" + other).statusCode()).isEqualTo(404);
     assertThat(currentBrowser.delete(SESSIONS_PATH + "/nonsense").statusCode()).isEqualTo(400);
-    awaitEvent("own.jane ended one of their sessions");
+    staff.awaitEvents("own.jane ended one of their sessions");
   }
 
   @Test
@@ -109,8 +108,7 @@ final class OwnSessionsIT {
     backdateLastUse(currentBrowser, "119 minutes");
     backdateLastUse(otherBrowser, "131 minutes");
 
-    RunningSystem.get()
-        .awaitCondition("the end of what nobody uses", () -> isSignedOut(otherBrowser));
+    Eventually.holds("the idle session ends", () -> otherBrowser.get(ME_PATH).statusCode() == 401);
     RunningSystem.get().awaitCondition("that the open page was kept as use", this::wasUsedRecently);
 
     assertThat(openSocket.closed()).isNotDone();
@@ -118,19 +116,14 @@ final class OwnSessionsIT {
     assertThat(currentBrowser.get(ME_PATH).statusCode()).isEqualTo(200);
   }
 
-  /** Whether not even the access token counts any more. */
-  private static boolean isSignedOut(Browser browser) throws IOException, InterruptedException {
-    return browser.get(ME_PATH).statusCode() == 401;
-  }
-
-  private boolean wasUsedRecently() {
+  private boolean wasUsedRecently() throws Exception {
     String sql =
         "select used_at > now() - interval '5 minutes' from person_session where id = '%s'";
     return Programs.controlDatabase(dashboardServer)
         .holds(sql.formatted(currentSessionId(currentBrowser)));
   }
 
-  private void backdateLastUse(Browser browser, String interval) {
+  private void backdateLastUse(Browser browser, String interval) throws Exception {
     String sql =
         "update person_session set used_at = now() - cast(? as interval)"
             + " where id = cast(? as uuid)";
@@ -140,7 +133,7 @@ final class OwnSessionsIT {
         .isEqualTo(1);
   }
 
-  private static String currentSessionId(Browser browser) {
+  private static String currentSessionId(Browser browser) throws Exception {
     for (JsonNode session : sessions(browser)) {
       if (session.get("current").asBoolean()) {
         return session.get("id").asText();
@@ -149,20 +142,9 @@ final class OwnSessionsIT {
     throw new AssertionError("none of the sessions is the current one");
   }
 
-  private static JsonNode sessions(Browser browser) {
-    try {
-      HttpResponse<String> response = browser.get(SESSIONS_PATH);
-      assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-      return JSON.readTree(response.body()).get("items");
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  private void awaitEvent(String text) {
-    RunningSystem.get()
-        .await(
-            "the event",
-            () -> Optional.of(staff.events(200)).filter(events -> events.contains(text)));
+  private static JsonNode sessions(Browser browser) throws Exception {
+    HttpResponse<String> response = browser.get(SESSIONS_PATH);
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    return JSON.readTree(response.body()).get("items");
   }
 }

@@ -21,18 +21,18 @@ class PermissionHoldersTest {
             user("bob", "viewer", false),
             user("eve", "admin", true));
 
-    assertThat(canSwitchOver(Actor.person("ann"), "orders", users)).isTrue();
-    assertThat(canSwitchOver(Actor.person("ann"), "billing", users)).isFalse();
-    assertThat(canSwitchOver(Actor.person("bob"), "orders", users)).isFalse();
-    assertThat(canSwitchOver(Actor.person("eve"), "orders", users)).as("disabled").isFalse();
-    assertThat(canSwitchOver(Actor.person("tom"), "orders", users)).as("gone").isFalse();
+    assertThat(canSwitchOver(Actor.user("ann"), "orders", users)).isTrue();
+    assertThat(canSwitchOver(Actor.user("ann"), "billing", users)).isFalse();
+    assertThat(canSwitchOver(Actor.user("bob"), "orders", users)).isFalse();
+    assertThat(canSwitchOver(Actor.user("eve"), "orders", users)).as("disabled").isFalse();
+    assertThat(canSwitchOver(Actor.user("tom"), "orders", users)).as("gone").isFalse();
   }
 
   @Test
   void apiKeyIsAuthorizedUntilExpiryButSameNamedUserIsNot() {
     assertThat(canSwitchOver(new Actor("key", "deploy"), "orders", List.of())).isTrue();
     assertThat(canSwitchOver(new Actor("key", "old"), "orders", List.of())).isFalse();
-    assertThat(canSwitchOver(Actor.person("deploy"), "orders", List.of())).isFalse();
+    assertThat(canSwitchOver(Actor.user("deploy"), "orders", List.of())).isFalse();
   }
 
   private static boolean canSwitchOver(Actor actor, String cluster, List<User> users) {

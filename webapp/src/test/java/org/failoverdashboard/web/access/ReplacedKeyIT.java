@@ -14,7 +14,7 @@ import org.failoverdashboard.embedded.ControlDatabaseHandle;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.embedded.InstallationSecrets;
-import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.failoverdashboard.regions.standalone.SecretTools;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
@@ -24,14 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("access")
 final class ReplacedKeyIT {
   private static final String NODE_PASSWORD = "node-secret-4715-kept";
-  private static final String INVENTORY_JSON =
-      """
-      {"regions":[{"code":"kept-region","name":"Kept","latitude":1,"longitude":1}],
-       "clusters":[{"name":"kept","paused":true,"nodes":[{"name":"kept-1",
-         "region":"kept-region","role":"primary","host":"127.0.0.1","port":1,
-         "user":"nobody","password":"%s"}]}]}
-      """
-          .formatted(NODE_PASSWORD);
+  private static final String INVENTORY_JSON = Staff.inventoryJson("kept", NODE_PASSWORD);
 
   private final RunningSystem system = RunningSystem.get();
   private final Path directory = system.directory("replaced-key");

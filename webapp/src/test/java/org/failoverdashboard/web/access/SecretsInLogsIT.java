@@ -33,14 +33,7 @@ final class SecretsInLogsIT {
   private static final String NODE_PASSWORD = "node-secret-4712-stored";
   private static final String SECRET_AS_USERNAME = "name-secret-4713-mistyped";
   private static final String SECRET_IN_BROKEN_JSON = "broken-secret-4714-json";
-  private static final String INVENTORY_JSON =
-      """
-      {"regions":[{"code":"secret-region","name":"Secret","latitude":1,"longitude":1}],
-       "clusters":[{"name":"secretive","paused":true,"nodes":[{"name":"secretive-1",
-         "region":"secret-region","role":"primary","host":"127.0.0.1","port":1,
-         "user":"nobody","password":"%s"}]}]}
-      """
-          .formatted(NODE_PASSWORD);
+  private static final String INVENTORY_JSON = Staff.inventoryJson("secretive", NODE_PASSWORD);
 
   private final Map<String, String> secrets = new HashMap<>();
 
@@ -98,7 +91,7 @@ final class SecretsInLogsIT {
     secrets.put("a node's password", NODE_PASSWORD);
     secrets.put("a secret in the wrong field", SECRET_AS_USERNAME);
     secrets.put("a secret in a broken document", SECRET_IN_BROKEN_JSON);
-    secrets.put("a person's password", Staff.PASSWORD);
+    secrets.put("a user's password", Staff.PASSWORD);
     Staff staff = new Staff(dashboardServer);
     exerciseUsers(dashboardServer, staff);
     exerciseApiKeys(dashboardServer, staff.admin());
@@ -157,7 +150,7 @@ final class SecretsInLogsIT {
     var importResponse = admin.rest("POST", path + "false", INVENTORY_JSON);
     assertThat(importResponse.statusCode()).as(importResponse.body()).isEqualTo(200);
     admin.rest("POST", path + "false", INVENTORY_JSON.replace("\"port\":1", "\"port\":oh"));
-    for (String deletePath : new String[] {"/clusters/secretive", "/regions/secret-region"}) {
+    for (String deletePath : new String[] {"/clusters/secretive", "/regions/secretive-region"}) {
       String version = admin.rest("GET", deletePath, "").headers().firstValue("ETag").orElse("*");
       assertThat(admin.delete(deletePath, version)).isEqualTo(204);
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -43,7 +42,7 @@ final class SessionsIT {
 
   @Test
   void signInIsAuditedWithUserAndAddress() {
-    assertThat(awaitEvent("access.session.begun"))
+    assertThat(staff.awaitEvents("access.session.begun"))
         .contains("session.jane signed in from 127.0.0.1");
   }
 
@@ -96,7 +95,7 @@ final class SessionsIT {
     assertThat(browser.get(ME_PATH).statusCode()).isEqualTo(401);
     browser.removeCookie(Browser.ACCESS_COOKIE);
     assertThat(browser.get(ME_PATH).statusCode()).isEqualTo(401);
-    assertThat(awaitEvent("access.session.replayed")).contains("session.jane", "127.0.0.1");
+    assertThat(staff.awaitEvents("access.session.replayed")).contains("session.jane", "127.0.0.1");
   }
 
   @Test
@@ -135,7 +134,7 @@ final class SessionsIT {
   void signOutEverywhereEndsAllSessions() throws Exception {
     Browser refreshCopy = browser.withStolenCookie(Browser.REFRESH_COOKIE);
 
-    staff.admin().rest("POST", "/people/session.jane/sign-out", "");
+    staff.admin().rest("POST", "/users/session.jane/sign-out", "");
 
     assertThat(browser.get(ME_PATH).statusCode()).isEqualTo(401);
     assertThat(refreshCopy.get(ME_PATH).statusCode()).isEqualTo(401);
@@ -175,12 +174,5 @@ final class SessionsIT {
             "select count(*) from refresh_token where session ="
                 + " (select id from person_session where person = 'session.jane'"
                 + " order by ends_at desc limit 1)");
-  }
-
-  private String awaitEvent(String type) {
-    return RunningSystem.get()
-        .await(
-            "the event",
-            () -> Optional.of(staff.events(200)).filter(events -> events.contains(type)));
   }
 }

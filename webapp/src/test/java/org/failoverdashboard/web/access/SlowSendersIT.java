@@ -26,7 +26,7 @@ final class SlowSendersIT {
   private static final String PARTIAL_HEADERS =
       "GET /api/v1/me HTTP/1.1\r\nHost: localhost\r\nX-Slow: ";
   private static final String PARTIAL_ANONYMOUS_POST =
-      "POST /api/v1/people HTTP/1.1\r\nHost: localhost\r\n"
+      "POST /api/v1/users HTTP/1.1\r\nHost: localhost\r\n"
           + "Content-Type: application/json\r\nContent-Length: 10000\r\n\r\n";
   private static final String PARTIAL_FORM = partialForm("/login.xhtml");
 

@@ -1,5 +1,7 @@
 package org.failoverdashboard.web.access;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,19 +21,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authorization the header; null for whoever says nothing of who they are
  */
-record Visitor(String name, URI base, @Nullable String authorization) {
+public record Visitor(String name, URI base, @Nullable String authorization) {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-  static Visitor anonymous(URI baseUri) {
+  public static Visitor anonymous(URI baseUri) {
     return new Visitor("nobody", baseUri, null);
   }
 
-  static Visitor withPassword(String name, String password, URI baseUri) {
+  public static Visitor withPassword(String name, String password, URI baseUri) {
     return new Visitor(name, baseUri, Programs.basicAuth(name, password));
   }
 
   /** With a body in JSON, unless the method has none. */
-  HttpResponse<String> rest(String method, String path, String json)
+  public HttpResponse<String> rest(String method, String path, String json)
       throws IOException, InterruptedException {
     HttpRequest.Builder request = requestTo("/api/v1" + path);
     if (method.equals("GET") || method.equals("DELETE")) {
@@ -41,7 +43,7 @@ record Visitor(String name, URI base, @Nullable String authorization) {
           .header("Content-Type", "application/json")
           .method(method, BodyPublishers.ofString(json));
     }
-    return HTTP.send(request.build(), BodyHandlers.ofString());
+    return send(request);
   }
 
   /** The status of the answer. */
@@ -61,18 +63,22 @@ record Visitor(String name, URI base, @Nullable String authorization) {
     return HTTP.send(request, BodyHandlers.discarding()).statusCode();
   }
 
-  HttpResponse<String> page(String path) throws IOException, InterruptedException {
-    return HTTP.send(requestTo(path).build(), BodyHandlers.ofString());
+  public HttpResponse<String> page(String path) throws IOException, InterruptedException {
+    return send(requestTo(path));
+  }
+
+  public static HttpResponse<String> send(HttpRequest.Builder request)
+      throws IOException, InterruptedException {
+    return HTTP.send(request.build(), BodyHandlers.ofString());
   }
 
   HttpResponse<String> send(FacesForm form) throws IOException, InterruptedException {
-    return HTTP.send(formRequest(form).build(), BodyHandlers.ofString());
+    return send(formRequest(form));
   }
 
   /** As a browser sends it that shows the answer. */
   HttpResponse<String> sendAsBrowser(FacesForm form) throws IOException, InterruptedException {
-    return HTTP.send(
-        formRequest(form).header("Accept", "text/html,*/*;q=0.8").build(), BodyHandlers.ofString());
+    return send(formRequest(form).header("Accept", "text/html,*/*;q=0.8"));
   }
 
   private HttpRequest.Builder formRequest(FacesForm form) {
@@ -83,33 +89,27 @@ record Visitor(String name, URI base, @Nullable String authorization) {
 
   /** This visitor with the token that the sign-in page gives. */
   Visitor signIn(String password) throws IOException, InterruptedException {
-    Visitor anonymous = anonymous(base);
-    FacesForm form = FacesForm.parse(anonymous.page("/login.xhtml").body());
-    HttpResponse<String> response =
-        anonymous.send(
-            form.withField("form:user", name).withField("form:password", password).press("enter"));
-    String cookie = response.headers().firstValue("Set-Cookie").orElseThrow();
-    String token = cookie.substring(cookie.indexOf('=') + 1, cookie.indexOf(';'));
-    return new Visitor(name, base, "Bearer " + token);
+    Browser browser = new Browser(base);
+    browser.signIn(name, password);
+    assertThat(browser.isSignedIn()).isTrue();
+    return new Visitor(name, base, "Bearer " + browser.cookie(Browser.ACCESS_COOKIE));
   }
 
-  private HttpRequest.Builder requestTo(String path) {
+  public HttpRequest.Builder requestTo(String path) {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path));
     return authorization == null ? request : request.header("Authorization", authorization);
   }
 
   /** Opens the WebSocket; fails when the handshake is refused. */
   Listening listen() throws Exception {
-    Listening listening =
-        new Listening(new CompletableFuture<>(), new CompletableFuture<>(), new StringBuffer());
-    WebSocket.Builder socket = HTTP.newWebSocketBuilder();
-    if (authorization != null) {
-      socket.header("Authorization", authorization);
-    }
-    socket
-        .buildAsync(URI.create(base.toString().replace("http", "ws") + "/ws/v1/live"), listening)
-        .get(20, TimeUnit.SECONDS);
+    Listening listening = new Listening();
+    listening.connect(webSocket(), base);
     return listening;
+  }
+
+  WebSocket.Builder webSocket() {
+    WebSocket.Builder socket = HTTP.newWebSocketBuilder();
+    return authorization == null ? socket : socket.header("Authorization", authorization);
   }
 
   /**
@@ -118,6 +118,15 @@ record Visitor(String name, URI base, @Nullable String authorization) {
   record Listening(
       CompletableFuture<String> first, CompletableFuture<Integer> closed, StringBuffer all)
       implements WebSocket.Listener {
+    Listening() {
+      this(new CompletableFuture<>(), new CompletableFuture<>(), new StringBuffer());
+    }
+
+    WebSocket connect(WebSocket.Builder socket, URI base) throws Exception {
+      URI uri = URI.create("ws://" + base.getAuthority() + "/ws/v1/live");
+      return socket.buildAsync(uri, this).get(20, TimeUnit.SECONDS);
+    }
+
     @Override
     public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
       first.complete(data.toString());

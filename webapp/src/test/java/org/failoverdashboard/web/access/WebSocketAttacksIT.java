@@ -4,12 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
@@ -60,18 +56,8 @@ final class WebSocketAttacksIT {
   /** Each would cost the program more than its sender. */
   @Test
   void rejectsEndlessMessageOfEmptyFrames() throws Exception {
-    var listening =
-        new Visitor.Listening(
-            new CompletableFuture<>(), new CompletableFuture<>(), new StringBuffer());
-    HttpClient.newHttpClient()
-        .newWebSocketBuilder()
-        .header("Authorization", Objects.requireNonNull(viewer.authorization()))
-        .buildAsync(
-            URI.create(dashboardServer.uri().toString().replace("http", "ws") + "/ws/v1/live"),
-            listening)
-        .get(20, TimeUnit.SECONDS)
-        .sendText("", false)
-        .get(20, TimeUnit.SECONDS);
+    var listening = new Visitor.Listening();
+    listening.connect(viewer.webSocket(), viewer.base()).sendText("", false).join();
 
     assertThat(listening.closed().get(20, TimeUnit.SECONDS)).isEqualTo(1008);
   }

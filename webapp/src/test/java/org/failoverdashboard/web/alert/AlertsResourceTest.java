@@ -43,6 +43,7 @@ class AlertsResourceTest {
                 List.of(),
                 clusters,
                 null,
+                null,
                 null));
 
     assertThat(AlertsResource.filterVisible(VisibleClusters.only(Set.of("crm")), alerts))

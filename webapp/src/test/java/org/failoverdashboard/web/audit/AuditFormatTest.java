@@ -73,7 +73,7 @@ class AuditFormatTest {
         3,
         "cluster.paused",
         Instant.parse("2026-11-24T03:14:07Z"),
-        Actor.person("ann"),
+        Actor.user("ann"),
         null,
         null,
         null,

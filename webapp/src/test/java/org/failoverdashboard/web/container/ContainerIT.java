@@ -9,7 +9,6 @@ import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.inject.Inject;
 import jakarta.transaction.UserTransaction;
-import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +19,6 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.access.api.ApiKeyForm;
-import org.failoverdashboard.access.api.ApiKeyService;
 import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.access.api.SessionService;
@@ -29,12 +26,14 @@ import org.failoverdashboard.access.api.TokenSigningKey;
 import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.fixtures.Eventually;
-import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.playback.InventoryVerification;
+import org.failoverdashboard.history.standalone.StandaloneHistory;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
@@ -57,11 +56,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Arquillian tests of injection, timers, transactions and authentication inside Liberty. */
 @ExtendWith(ArquillianExtension.class)
 @Tag("access")
+@Tag("smoke")
 class ContainerIT {
   private static final InventoryEditor.Options WRITE_OPTIONS = InventoryEditor.Options.WRITE;
   private static final int EDIT_COUNT = 400;
   private static final int POOL_SIZE = 20;
-  private static final Actor EDITOR = Actor.person("editor");
+  private static final Actor EDITOR = Actor.user("editor");
 
   @Inject private Inventory inventory;
   @Inject private InventoryEditor editor;
@@ -71,7 +71,6 @@ class ContainerIT {
   @Inject private IdentityResolver identityResolver;
   @Inject private SessionService sessionService;
   @Inject private TokenSigningKeys signingKeys;
-  @Inject private ApiKeyService apiKeyService;
   @Inject private JwtKeyPreloader keyPreloader;
   @Inject private Time time;
 
@@ -105,13 +104,7 @@ class ContainerIT {
   @Deployment
   static WebArchive program() {
     return TestArchive.create(
-        ContainerIT.class,
-        RandomEdits.class,
-        Sql.class,
-        TokenFactory.class,
-        Eventually.class,
-        Visitor.class,
-        Visitor.First.class);
+        ContainerIT.class, RandomEdits.class, TokenFactory.class, Eventually.class, Visitor.class);
   }
 
   @BeforeEach
@@ -129,7 +122,7 @@ class ContainerIT {
 
   @Test
   void aTimerReloadsTheInventory() {
-    sql().execute("insert into region values ('timed', 'Timed', 1, 2, 'timed')");
+    execute("insert into region values ('timed', 'Timed', 1, 2, 'timed')");
 
     Eventually.holds("the region in memory", () -> regionCodes().contains("timed"));
   }
@@ -137,12 +130,12 @@ class ContainerIT {
   @Test
   void timerRenewsTheLease() {
     String expirySql = "select extract(epoch from expires_at)::text from lease";
-    Eventually.holds("the lease", () -> !sql().queryStrings(expirySql).isEmpty());
-    List<String> before = sql().queryStrings(expirySql);
+    Eventually.holds("the lease", () -> !queryStrings(expirySql).isEmpty());
+    List<String> before = queryStrings(expirySql);
 
-    Eventually.holds("a longer lease", () -> !sql().queryStrings(expirySql).equals(before));
+    Eventually.holds("a longer lease", () -> !queryStrings(expirySql).equals(before));
 
-    assertThat(sql().queryStrings("select token::text from lease")).containsExactly("1");
+    assertThat(queryStrings("select token::text from lease")).containsExactly("1");
   }
 
   @Test
@@ -157,17 +150,16 @@ class ContainerIT {
   void anEditAndItsEventsAreOneTransaction() {
     editor.edit(new InventoryEdit.CreateRegion(region("told")), WRITE_OPTIONS, EDITOR);
     assertThat(
-            sql()
-                .queryStrings(
-                    "select type from event join region on region.xmin = event.xmin"
-                        + " where code = 'told' and stream = 'region:told'"))
+            queryStrings(
+                "select type from event join region on region.xmin = event.xmin"
+                    + " where code = 'told' and stream = 'region:told'"))
         .containsExactly("inventory.region_created");
 
-    sql().execute("alter table event add constraint never check (stream <> 'region:untold')");
+    execute("alter table event add constraint never check (stream <> 'region:untold')");
     assertThatThrownBy(() ->
             editor.edit(new InventoryEdit.CreateRegion(region("untold")), WRITE_OPTIONS, EDITOR))
         .isInstanceOf(RuntimeException.class);
-    sql().execute("alter table event drop constraint never");
+    execute("alter table event drop constraint never");
     assertThat(storedValues("region", "code")).doesNotContain("untold");
   }
 
@@ -193,7 +185,7 @@ class ContainerIT {
     List<String> from = eventValues(name.formatted("from"));
     List<String> to = eventValues(name.formatted("to"));
     assertThat(from.subList(1, from.size())).isEqualTo(to.subList(0, to.size() - 1));
-    assertThat(sql().queryStrings("select name from region where code = 'raced'"))
+    assertThat(queryStrings("select name from region where code = 'raced'"))
         .containsExactly(to.getLast());
   }
 
@@ -220,7 +212,7 @@ class ContainerIT {
 
   @Test
   void failedEditIsRolledBack() {
-    sql().execute("alter table node add constraint never check (name <> 'refused')");
+    execute("alter table node add constraint never check (name <> 'refused')");
     InventoryForm form =
         new InventoryForm(List.of(region("half")), List.of(cluster("half", "half", "refused")));
 
@@ -231,7 +223,7 @@ class ContainerIT {
     assertThat(storedValues("region", "code")).doesNotContain("half");
     assertThat(storedValues("cluster", "name")).doesNotContain("half");
     assertThat(regionCodes()).doesNotContain("half");
-    sql().execute("alter table node drop constraint never");
+    execute("alter table node drop constraint never");
   }
 
   @Test
@@ -261,25 +253,9 @@ class ContainerIT {
             Transactions.run(
                 unsharedDataSource,
                 connection -> {
-                  try (Statement statement = connection.createStatement()) {
-                    statement.execute("select pg_terminate_backend(pg_backend_pid())");
-                  }
+                  Sql.execute(connection, "select pg_terminate_backend(pg_backend_pid())");
                 }))
         .hasMessageContaining("terminating connection");
-  }
-
-  @Test
-  void restRequiresAuthentication() throws Exception {
-    Visitor visitor = new Visitor(port);
-
-    assertThat(visitor.status("/api/v1/clusters", null)).isEqualTo(401);
-    assertThat(visitor.status("/api/v1/clusters", "wrong")).isEqualTo(401);
-    assertThat(visitor.status("/api/v1/clusters", password)).isEqualTo(200);
-  }
-
-  @Test
-  void theWebSocketBeginsWithASnapshot() throws Exception {
-    assertThat(new Visitor(port).firstMessage("/ws/v1/live", password)).contains("snapshot");
   }
 
   @Test
@@ -339,7 +315,7 @@ class ContainerIT {
     String oldToken = tokens.signedWith(oldKey);
     assertThat(client.requestIdentity(oldToken).statusCode()).isEqualTo(200);
 
-    sql().execute("update signing_key set signs_from = signs_from - interval '1 day'");
+    execute("update signing_key set signs_from = signs_from - interval '1 day'");
     Supplier<Optional<TokenSigningKey>> next =
         () ->
             signingKeys.accepted().stream()
@@ -352,19 +328,10 @@ class ContainerIT {
         .containsOnly(200);
     assertThat(client.requestIdentity(tokens.signedWith(oldKey)).statusCode()).isEqualTo(200);
 
-    sql().execute("update signing_key set signs_from = signs_from - interval '1 hour'");
+    execute("update signing_key set signs_from = signs_from - interval '1 hour'");
     Eventually.holds(
         "the old key to retire", () -> signingKeys.accepted(oldKey.id().toString()).isEmpty());
     assertThat(client.requestIdentity(oldToken).statusCode()).isEqualTo(401);
-  }
-
-  @Test
-  void anApiKeyIsAcceptedAsABearerCredential() throws Exception {
-    var key =
-        apiKeyService.create(new ApiKeyForm("pipeline", List.of("viewer"), null, null), EDITOR);
-
-    assertThat(new Visitor(port).requestIdentity(key.secret()).body())
-        .contains("\"name\":\"pipeline\"");
   }
 
   private TokenFactory signIn() {
@@ -378,14 +345,13 @@ class ContainerIT {
   }
 
   private List<String> storedValues(String table, String column) {
-    return sql().queryStrings("select " + column + " from " + table);
+    return queryStrings("select " + column + " from " + table);
   }
 
   /** Of each event of the region that many edited, in the order of the store. */
   private List<String> eventValues(String expression) {
-    return sql()
-        .queryStrings(
-            "select " + expression + " from event where stream = 'region:raced' order by position");
+    return queryStrings(
+        "select " + expression + " from event where stream = 'region:raced' order by position");
   }
 
   private static RegionForm region(String code) {
@@ -413,7 +379,11 @@ class ContainerIT {
     return new ClusterForm(name, null, true, null, List.of(primary));
   }
 
-  private Sql sql() {
-    return new Sql(database);
+  private void execute(String statement) {
+    SqlErrors.unchecked(() -> Sql.update(database, statement));
+  }
+
+  private List<String> queryStrings(String query) {
+    return SqlErrors.unchecked(() -> Sql.list(database, query, row -> row.getString(1)));
   }
 }

@@ -35,7 +35,7 @@ final class RandomEdits {
   int applyEdits(int count) {
     return (int)
         IntStream.range(0, count)
-            .filter(i -> tryApply(nextEdit(), Actor.person("person-" + i)))
+            .filter(i -> tryApply(nextEdit(), Actor.user("person-" + i)))
             .count();
   }
 

@@ -44,7 +44,7 @@ record ServerFiles(Path directory) {
                 Map.entry("failover.redis.url", redis.url()),
                 Map.entry("failover.http.port", Integer.toString(httpPort)),
                 Map.entry("failover.https.port", Integer.toString(httpsPort)),
-                Map.entry("failover.observer", "inside"),
+                Map.entry("failover.instance", "inside"),
                 Map.entry("failover.admin.password", TestServer.PASSWORD),
                 Map.entry(
                     "failover.secret.key", Base64.getEncoder().encodeToString(new byte[32])))));

@@ -1,10 +1,13 @@
 package org.failoverdashboard.web.container;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.assertj.core.api.Assertions;
+import org.awaitility.Awaitility;
+import org.hamcrest.Matcher;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
 import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
@@ -27,9 +30,7 @@ final class TestArchive {
           .addClasses(tests)
           .addAsWebInfResource(
               new StringAsset("<web-ext><context-root uri=\"/\"/></web-ext>"), "ibm-web-ext.xml")
-          .addAsLibrary(
-              Path.of(Assertions.class.getProtectionDomain().getCodeSource().getLocation().toURI())
-                  .toFile())
+          .addAsLibraries(jarOf(Assertions.class), jarOf(Awaitility.class), jarOf(Matcher.class))
           .setWebXML(
               new StringAsset(
                   description.replace(
@@ -37,5 +38,9 @@ final class TestArchive {
     } catch (IOException | URISyntaxException e) {
       throw new IllegalStateException("Cannot read the WAR " + warFile, e);
     }
+  }
+
+  private static File jarOf(Class<?> type) throws URISyntaxException {
+    return new File(type.getProtectionDomain().getCodeSource().getLocation().toURI());
   }
 }

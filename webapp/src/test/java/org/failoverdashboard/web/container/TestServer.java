@@ -3,14 +3,8 @@ package org.failoverdashboard.web.container;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.embedded.PostgresServer;
-import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.embedded.RedisServer;
-import org.failoverdashboard.embedded.RedisSettings;
-import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.fixtures.deployment.Deployment;
+import org.failoverdashboard.web.Programs;
 import org.jboss.arquillian.core.spi.LoadableExtension;
 
 /**
@@ -19,7 +13,7 @@ import org.jboss.arquillian.core.spi.LoadableExtension;
  */
 public final class TestServer implements LoadableExtension {
   /** Of the user {@code admin}. */
-  static final String PASSWORD = "inside-only";
+  static final String PASSWORD = Deployment.PASSWORD;
 
   @Override
   public void register(ExtensionBuilder builder) {
@@ -34,34 +28,17 @@ public final class TestServer implements LoadableExtension {
   }
 
   private static void start() throws IOException {
-    Time time = new SystemTime();
-    Path directory = TempDirectories.passable("failover-inside");
-    PostgresServer database =
-        new PostgresServer(
-            PostgresSettings.of("control", directory.resolve("control"), nextPort(), PASSWORD),
-            time);
-    RedisServer redis =
-        new RedisServer(
-            new RedisSettings(directory.resolve("redis"), nextPort(), PASSWORD, false), time);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(database, redis, directory)));
-    database.start();
-    redis.start();
-
-    int port = nextPort();
-    Path user = directory.resolve("usr");
-    new ServerFiles(user.resolve("servers/inside")).write(database, redis, port, nextPort());
+    Deployment deployment = Deployment.temporary(Programs.REPOSITORY);
+    int port = Deployment.freePort();
+    Path user = deployment.directory().resolve("usr");
+    new ServerFiles(user.resolve("servers/inside"))
+        .write(
+            deployment.startPostgres("control"),
+            deployment.startRedis(),
+            port,
+            Deployment.freePort());
     System.setProperty("inside.liberty", ServerFiles.buildDirectory().resolve("wlp").toString());
     System.setProperty("inside.user", user.toString());
     System.setProperty("inside.http.port", Integer.toString(port));
-  }
-
-  private static int nextPort() {
-    return PortAllocator.shared().next();
-  }
-
-  private static void shutDown(PostgresServer database, RedisServer redis, Path directory) {
-    redis.close();
-    database.close();
-    TempDirectories.delete(directory);
   }
 }

@@ -20,8 +20,8 @@ record TokenFactory(Session session, Instant now) {
     claims.setIssuer("failover-dashboard");
     claims.setAudience("failover-dashboard");
     claims.setGeneratedJwtId();
-    claims.setSubject(session.person());
-    claims.setClaim("upn", session.person());
+    claims.setSubject(session.user());
+    claims.setClaim("upn", session.user());
     claims.setClaim("groups", List.of("admin"));
     claims.setClaim("stamp", session.stamp());
     claims.setClaim("sid", session.id().toString());

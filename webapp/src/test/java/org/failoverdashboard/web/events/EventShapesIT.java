@@ -9,7 +9,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.failoverdashboard.embedded.PostgresServer;
@@ -36,7 +35,8 @@ class EventShapesIT {
     for (String action : List.of("pause", "resume")) {
       client.send("POST", "/api/v1/clusters/catalog/" + action, "{\"reason\": \"shapes\"}");
     }
-    system.await("the last of them", () -> findRecordedType("cluster.resumed"));
+    String resumed = "select count(*) > 0 from event where type = 'cluster.resumed'";
+    system.awaitCondition("the last of them", () -> new SqlClient(this::connect).holds(resumed));
 
     List<String> mismatches = new ArrayList<>();
     Set<String> recordedTypes = new TreeSet<>();
@@ -64,11 +64,6 @@ class EventShapesIT {
         .isEmpty();
     assertThat(recordedTypes)
         .contains("inventory.region_created", "cluster.paused", "cluster.view_changed");
-  }
-
-  private Optional<String> findRecordedType(String type) {
-    String query = "select type from event where type = '" + type + "' limit 1";
-    return new SqlClient(this::connect).texts(query).stream().findFirst();
   }
 
   private Connection connect() throws SQLException {

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.StoredNames;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.web.Programs;
@@ -66,7 +67,7 @@ class EventTypesTest {
   private static Set<String> composedTypes() {
     Set<String> types = new TreeSet<>();
     for (IncidentPhase phase : IncidentPhase.values()) {
-      types.add("incident." + phase.name().toLowerCase(Locale.ROOT));
+      types.add("incident." + StoredNames.of(phase).toLowerCase(Locale.ROOT));
     }
     for (InventoryChange.What what :
         EnumSet.range(InventoryChange.What.REGION, InventoryChange.What.NODE)) {

@@ -94,7 +94,7 @@ final class ControlDatabaseLostIT extends FleetTestBase {
           () -> instance.hasDiagnosis(InstanceFleet.ORDERS, "PRIMARY_DEAD"));
     }
     Eventually.keepsHolding(
-        "nobody is touched while the control database is " + condition,
+        "no node is changed while the control database is " + condition,
         OBSERVATION_PERIOD,
         () ->
             fleet.orders().nodes().stream().noneMatch(LabNode::isPrimary)

@@ -6,24 +6,18 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.LibertyServer;
-import org.failoverdashboard.embedded.LibertySettings;
-import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.web.Programs;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The control database is failed over by turning its name to a promoted copy, and nobody stops the
@@ -42,22 +36,20 @@ final class ControlDatabaseMovesIT {
   private static final String SESSIONS_SQL =
       "select pid from pg_stat_activity where application_name = 'failover-dashboard'";
 
-  @TempDir private Path directory;
-  private final Time time = new SystemTime();
+  @AutoClose private final Deployment deployment = Deployment.temporary(Programs.REPOSITORY);
+  private final Path hosts = deployment.directory().resolve("hosts");
 
   @Test
   void instanceFollowsControlDatabaseToNewServer() throws IOException {
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
-    InstallationSecrets secrets = InstallationSecrets.in(directory);
-    int port = PortAllocator.shared().next();
-    try (FleetControlDatabase oldDatabase = FleetControlDatabase.start(directory, secrets, time);
+    int port = Deployment.freePort();
+    PostgresServer primary = deployment.startControlDatabase();
+    try (FleetControlDatabase oldDatabase = new FleetControlDatabase(primary);
         FleetControlDatabase standby =
-            oldDatabase.startStandby(directory.resolve("standby"), time);
+            new FleetControlDatabase(deployment.startStandby(primary, Deployment.freePort()));
         FaultProxy _ = proxyAt(OLD_ADDRESS, port, oldDatabase);
-        FaultProxy _ = proxyAt(NEW_ADDRESS, port, standby);
-        LibertyServer instance = createInstance(oldDatabase, secrets, port)) {
+        FaultProxy _ = proxyAt(NEW_ADDRESS, port, standby)) {
       pointHostNameAt(OLD_ADDRESS);
-      instance.start();
+      LibertyServer instance = startInstance(port);
       Eventually.holds(
           "it has its tables", START_TIMEOUT, () -> hasLease(oldDatabase) && hasLease(standby));
       Eventually.holds("it leads", START_TIMEOUT, () -> oldDatabase.leader().isPresent());
@@ -82,43 +74,28 @@ final class ControlDatabaseMovesIT {
   }
 
   private FaultProxy proxyAt(String address, int port, FleetControlDatabase database) {
-    return FaultProxy.forClientsAt(new HostPort(address, port), database.server().address(), time);
+    return FaultProxy.forClientsAt(
+        new HostPort(address, port), database.server().address(), deployment.time());
   }
 
   private void pointHostNameAt(String address) throws IOException {
     Files.write(
-        directory.resolve("hosts"),
+        hosts,
         List.of(
             "127.0.0.1 localhost " + InetAddress.getLocalHost().getHostName(),
             address + " control.lab"));
   }
 
   /** Without a Redis, which no decision reads. */
-  private LibertyServer createInstance(
-      FleetControlDatabase database, InstallationSecrets secrets, int port) {
-    Map<String, String> environment = new HashMap<>(database.environment());
-    environment.put("FAILOVER_OBSERVER", "one");
-    environment.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());
-    environment.put("FAILOVER_SECRET_KEY", secrets.secretKey());
-    environment.put("FAILOVER_DB_HOST", "control.lab");
-    environment.put("FAILOVER_DB_PORT", Integer.toString(port));
-    environment.put("FAILOVER_REDIS_URL", "redis://127.0.0.1:" + PortAllocator.shared().next());
-    PortAllocator ports = PortAllocator.shared();
-    LibertySettings buildSettings =
-        LibertySettings.ofBuild(
-            Programs.REPOSITORY, directory.resolve("one"), ports.next(), ports.next());
-    return new LibertyServer(
-        new LibertySettings(
-            buildSettings.home(),
-            buildSettings.userDirectory(),
-            buildSettings.outputDirectory(),
-            buildSettings.httpPort(),
-            buildSettings.httpsPort(),
-            environment,
-            List.of(
-                "-XX:TieredStopAtLevel=1",
-                "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
-                "-Dsun.net.inetaddr.ttl=1")),
-        time);
+  private LibertyServer startInstance(int port) {
+    HostPort noRedis = new HostPort("127.0.0.1", Deployment.freePort());
+    return deployment.startLiberty(
+        "one",
+        Programs.REPOSITORY,
+        Deployment.instanceSettings("one", new HostPort("control.lab", port), noRedis),
+        List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-Djdk.net.hosts.file=" + hosts,
+            "-Dsun.net.inetaddr.ttl=1"));
   }
 }

@@ -2,7 +2,7 @@ package org.failoverdashboard.web.fleet;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
+import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Blocks an instance before a chosen failover log write, using a trigger that waits for a lock. All
@@ -49,9 +49,7 @@ final class FleetBreakpoint implements AutoCloseable {
             .formatted(LOCK_ID, table, condition));
     try {
       Connection lockConnection = database.server().connect(FleetControlDatabase.NAME);
-      try (Statement statement = lockConnection.createStatement()) {
-        statement.execute("select pg_advisory_lock(" + LOCK_ID + ")");
-      }
+      Sql.execute(lockConnection, "select pg_advisory_lock(" + LOCK_ID + ")");
       return new FleetBreakpoint(database, lockConnection, table);
     } catch (SQLException e) {
       throw new AssertionError("the gate does not close", e);

@@ -6,17 +6,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.microsoft.playwright.Page;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.LibertyServer;
-import org.failoverdashboard.embedded.LibertySettings;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.lab.DashboardClient;
-import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.RejoinScript;
 import org.failoverdashboard.lab.network.LinkFault;
@@ -26,14 +23,11 @@ import org.failoverdashboard.web.page.Chromium;
 
 /** One instance of the test fleet, with its own Liberty server and network links. */
 final class FleetInstance implements AutoCloseable {
-  private static final List<String> JVM_OPTIONS =
-      List.of("-XX:TieredStopAtLevel=1", "-Xms128m", "-Xmx384m");
 
   private final String name;
   private final LibertyServer liberty;
   private final FleetNetwork network;
   private final DashboardClient client;
-  private final String adminPassword;
   private final int agentPort = PortAllocator.shared().next();
   private final int debugPort = PortAllocator.shared().next();
 
@@ -42,57 +36,34 @@ final class FleetInstance implements AutoCloseable {
    * @param sharedEnvironment the part of the environment that is the same for every observer
    */
   FleetInstance(
-      String name,
-      FleetNetwork network,
-      Path repository,
-      Path directory,
-      Map<String, String> sharedEnvironment,
-      InstallationSecrets secrets,
-      Time time) {
+      String name, FleetNetwork network, Path build, Path keyStore, Deployment deployment) {
     this.name = name;
     this.network = network;
-    Path instanceDirectory = directory.resolve(name);
-    LibertySettings buildSettings =
-        LibertySettings.ofBuild(
-            repository,
-            instanceDirectory,
-            PortAllocator.shared().next(),
-            PortAllocator.shared().next());
+    Path directory = deployment.directory();
     Path hosts = directory.resolve(name + ".hosts");
     network.writeHosts(hosts);
-    Map<String, String> environment = new HashMap<>(sharedEnvironment);
-    environment.put("FAILOVER_OBSERVER", name);
-    environment.put("FAILOVER_AGENT_PORT", Integer.toString(agentPort));
+    HostPort database = network.databaseProxy().address();
+    Map<String, String> settings =
+        Deployment.instanceSettings(name, database, network.redisProxy().address());
     // Earlier releases cannot get past an unresponsive host.
-    String firstHost =
-        repository.equals(Programs.REPOSITORY) ? network.unresponsiveHost() + "," : "";
-    environment.put("FAILOVER_DB_HOST", firstHost + network.databaseProxy().address().host());
-    environment.put("FAILOVER_DB_PORT", Integer.toString(network.databaseProxy().address().port()));
-    environment.put(
-        "FAILOVER_REDIS_URL",
-        "redis://:" + secrets.redisPassword() + "@" + network.redisProxy().address());
-    environment.put("FAILOVER_REJOIN_COMMAND", RejoinScript.install(directory, instanceDirectory));
-    this.liberty =
-        new LibertyServer(
-            new LibertySettings(
-                buildSettings.home(),
-                buildSettings.userDirectory(),
-                instanceDirectory,
-                buildSettings.httpPort(),
-                buildSettings.httpsPort(),
-                environment,
-                jvmOptions(hosts)),
-            time);
-    this.adminPassword = secrets.adminPassword();
-    this.client = DashboardClient.of(liberty.uri(), secrets.adminPassword());
-  }
-
-  private List<String> jvmOptions(Path hosts) {
-    List<String> options = new ArrayList<>(JVM_OPTIONS);
-    options.add("-Djdk.net.hosts.file=" + hosts);
-    options.add(
-        "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:" + debugPort);
-    return options;
+    if (build.equals(Programs.REPOSITORY)) {
+      settings.put("FAILOVER_DB_HOST", network.unresponsiveHost() + "," + database.host());
+    }
+    settings.put("FAILOVER_OBSERVER", name); // Release 0.3.0 needs it without the launcher.
+    settings.put("FAILOVER_AGENT_PORT", Integer.toString(agentPort));
+    settings.put("FAILOVER_KEYSTORE_FILE", keyStore.toString());
+    settings.put("FAILOVER_KEYSTORE_PASSWORD", CertificateAuthority.PASSWORD);
+    settings.put(
+        "FAILOVER_REJOIN_COMMAND", RejoinScript.install(directory, directory.resolve(name)));
+    List<String> jvmOptions =
+        List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-Xms128m",
+            "-Xmx384m",
+            "-Djdk.net.hosts.file=" + hosts,
+            "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:" + debugPort);
+    this.liberty = deployment.startLiberty(name, build, settings, jvmOptions);
+    this.client = DashboardClient.of(liberty.uri(), Deployment.PASSWORD);
   }
 
   int agentPort() {
@@ -124,7 +95,7 @@ final class FleetInstance implements AutoCloseable {
     Page page = chromium.newPage(liberty.uri().toString(), BrowserProfile.LIGHT);
     page.navigate(path);
     page.getByLabel("Username").fill("admin");
-    page.getByLabel("Password").fill(adminPassword);
+    page.getByLabel("Password").fill(Deployment.PASSWORD);
     page.locator("button[type=submit]").click();
     assertThat(page.locator("body.loaded")).isVisible();
     return page;
@@ -132,12 +103,12 @@ final class FleetInstance implements AutoCloseable {
 
   /** Opens a WebSocket as a browser does; close it. */
   PushRecorder listen() {
-    return new PushRecorder(liberty.uri(), adminPassword);
+    return new PushRecorder(liberty.uri(), Deployment.PASSWORD);
   }
 
   /** The entry of the observer of that name among those that this one shows; missing if none. */
   JsonNode instanceEntry(String instanceName) {
-    for (JsonNode entry : get("/api/v1/observers")) {
+    for (JsonNode entry : get("/api/v1/instances")) {
       if (entry.path("name").asText().equals(instanceName)) {
         return entry;
       }
@@ -147,7 +118,7 @@ final class FleetInstance implements AutoCloseable {
 
   /** From now on that is wrong with this observer's way to the node, and with no other's. */
   void injectFault(LabNode node, LinkFault fault) {
-    network.injectFault(node, fault);
+    network.proxyTo(node).fault(fault);
   }
 
   /** What this observer shows of the cluster; a missing node when it does not answer. */
@@ -175,11 +146,7 @@ final class FleetInstance implements AutoCloseable {
 
   /** An answer, or a missing node when there is none. */
   JsonNode get(String path) {
-    try {
-      return client.get(path);
-    } catch (LabException noResponse) {
-      return MissingNode.getInstance();
-    }
+    return client.find(path);
   }
 
   @Override

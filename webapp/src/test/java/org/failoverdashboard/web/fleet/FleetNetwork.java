@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.LabCluster;
@@ -30,19 +31,16 @@ final class FleetNetwork implements AutoCloseable {
   /**
    * @param number of the observer; names its loopback address
    */
-  FleetNetwork(
-      int number, List<LabCluster> clusters, HostPort database, HostPort redis, Time time) {
+  FleetNetwork(int number, LabCluster cluster, HostPort database, HostPort redis, Time time) {
     this.address = "127.0." + number + ".1";
     this.database = FaultProxy.forClients(database, time);
     this.unresponsiveProxy = FaultProxy.forClients(database, time);
     unresponsiveProxy.fault(LinkFault.SILENT);
     this.redis = FaultProxy.forClients(redis, time);
-    for (LabCluster cluster : clusters) {
-      for (LabNode node : cluster.nodes()) {
-        HostPort proxyAddress = new HostPort(address, node.address().port());
-        nodeProxies.put(
-            node.name(), FaultProxy.forClientsAt(proxyAddress, node.server().address(), time));
-      }
+    for (LabNode node : cluster.nodes()) {
+      HostPort proxyAddress = new HostPort(address, node.address().port());
+      nodeProxies.put(
+          node.name(), FaultProxy.forClientsAt(proxyAddress, node.server().address(), time));
     }
   }
 
@@ -66,11 +64,7 @@ final class FleetNetwork implements AutoCloseable {
 
   /** The way to that node. */
   FaultProxy proxyTo(LabNode node) {
-    FaultProxy proxy = nodeProxies.get(node.name());
-    if (proxy == null) {
-      throw new IllegalArgumentException("no way leads to " + node.name());
-    }
-    return proxy;
+    return Objects.requireNonNull(nodeProxies.get(node.name()), node.name());
   }
 
   FaultProxy databaseProxy() {
@@ -88,11 +82,6 @@ final class FleetNetwork implements AutoCloseable {
 
   void heal() {
     allProxies().forEach(FaultProxy::heal);
-  }
-
-  /** Something is wrong with every way to that node from here. */
-  void injectFault(LabNode node, LinkFault fault) {
-    proxyTo(node).fault(fault);
   }
 
   @Override

@@ -9,19 +9,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.embedded.InstallationSecrets;
-import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.RedisServer;
-import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.fixtures.Eventually;
-import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.fixtures.InlineRedisClient;
+import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.Lab;
 import org.failoverdashboard.lab.LabCluster;
@@ -44,17 +40,21 @@ final class InstanceFleet implements AutoCloseable {
   /** Three at once on two cores. */
   private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
-  private final Path directory = TempDirectories.passable("failover-fleet");
-  private final Time time = new SystemTime();
-  private final InstallationSecrets secrets = InstallationSecrets.in(directory);
+  private final Deployment deployment = Deployment.temporary(Programs.REPOSITORY);
+  private final Path directory = deployment.directory();
+  private final Time time = deployment.time();
   private final FleetControlDatabase database =
-      FleetControlDatabase.start(directory, secrets, time);
-  private final RedisServer redis;
+      deployment.own(new FleetControlDatabase(deployment.startControlDatabase()));
+  private final RedisServer redis = deployment.startRedis();
+
+  /** Shared, so that no instance spends its start on generating a certificate. */
+  private final Path keyStore =
+      CertificateAuthority.in(directory.resolve("authority"))
+          .sign("localhost", "dns:localhost")
+          .store();
+
   private final LabCluster orders;
-  private final LabControlServer control;
-  private final KeyStoreFile keyStore;
   private final List<FleetInstance> instances = new ArrayList<>();
-  private final Thread shutdownHook = new Thread(this::shutDown);
   private int nextNetwork = FIRST_NETWORK;
 
   /**
@@ -62,23 +62,11 @@ final class InstanceFleet implements AutoCloseable {
    *     release
    */
   InstanceFleet(Path buildDirectory) {
-    keyStore = KeyStoreFile.create(directory.resolve("key.p12"), secrets.redisPassword());
-    redis =
-        new RedisServer(
-            new RedisSettings(
-                directory.resolve("redis"),
-                PortAllocator.shared().next(),
-                secrets.redisPassword(),
-                false),
-            time);
-    redis.start();
-    orders =
-        LabCluster.start(
-            LabSpec.synchronous(
-                ORDERS, directory.resolve(ORDERS), "eu-central-1", "us-east-1", "ap-southeast-2"),
-            time);
-    control = LabControlServer.start(new Lab(List.of(orders), time), directory, time);
-    Runtime.getRuntime().addShutdownHook(shutdownHook);
+    LabSpec spec =
+        LabSpec.synchronous(
+            ORDERS, directory.resolve(ORDERS), "eu-central-1", "us-east-1", "ap-southeast-2");
+    orders = deployment.own(LabCluster.start(spec, time));
+    deployment.onClose(LabControlServer.start(new Lab(List.of(orders), time), directory, time));
     add("one", buildDirectory);
     add("two", buildDirectory);
     add("three", buildDirectory);
@@ -114,14 +102,12 @@ final class InstanceFleet implements AutoCloseable {
 
   /** Everything in Redis is gone. */
   void flushRedis() {
-    new RedisCommands(redis.port(), secrets.redisPassword()).run("FLUSHALL");
+    new InlineRedisClient(redis.port(), Deployment.PASSWORD).run("FLUSHALL");
   }
 
   /** How many views of a cluster by an observer Redis holds. */
   long countRedisViews() {
-    String keys =
-        new RedisCommands(redis.port(), secrets.redisPassword()).run("KEYS failover:view:*");
-    return keys.lines().filter(line -> line.startsWith("failover:view:")).count();
+    return new InlineRedisClient(redis.port(), Deployment.PASSWORD).countViews();
   }
 
   List<FleetInstance> instances() {
@@ -139,22 +125,16 @@ final class InstanceFleet implements AutoCloseable {
   }
 
   private FleetInstance add(String name, Path buildDirectory) {
-    Map<String, String> sharedEnvironment = new HashMap<>(database.environment());
-    sharedEnvironment.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());
-    sharedEnvironment.put("FAILOVER_SECRET_KEY", secrets.secretKey());
-    sharedEnvironment.putAll(keyStore.environment());
     FleetNetwork network =
         new FleetNetwork(
             nextNetwork++,
-            List.of(orders),
+            orders,
             database.server().address(),
             new HostPort("127.0.0.1", redis.port()),
             time);
     FleetInstance instance =
-        new FleetInstance(
-            name, network, buildDirectory, directory, sharedEnvironment, secrets, time);
+        deployment.own(new FleetInstance(name, network, buildDirectory, keyStore, deployment));
     instances.add(instance);
-    instance.liberty().start();
     return instance;
   }
 
@@ -265,16 +245,6 @@ final class InstanceFleet implements AutoCloseable {
 
   @Override
   public void close() {
-    Runtime.getRuntime().removeShutdownHook(shutdownHook);
-    shutDown();
-  }
-
-  private void shutDown() {
-    instances.forEach(FleetInstance::close);
-    control.close();
-    orders.close();
-    redis.close();
-    database.close();
-    TempDirectories.delete(directory);
+    deployment.close();
   }
 }

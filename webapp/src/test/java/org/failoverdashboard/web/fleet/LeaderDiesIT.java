@@ -19,6 +19,7 @@ final class LeaderDiesIT extends FleetTestBase {
   private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(20);
 
   @Test
+  @Tag("smoke")
   void failoverCompletesWhenLeaderDiesAfterDetach() throws SQLException {
     killLeaderAt(leader -> FleetBreakpoint.beforeStep(fleet.database(), "PROMOTE", leader.name()));
   }

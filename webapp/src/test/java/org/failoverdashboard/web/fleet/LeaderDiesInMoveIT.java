@@ -74,7 +74,7 @@ final class LeaderDiesInMoveIT extends FleetTestBase {
     page.evaluate("window.neverLeft = true");
 
     try (FleetBreakpoint fleetBreakpoint = FleetBreakpoint.beforePublishing(fleet.database())) {
-      page.locator("[data-do=go-on]").click();
+      page.locator("[data-do=resume]").click();
       Eventually.holds(
           "the leader in the middle of the switchover", TIMEOUT, fleetBreakpoint::isHit);
 

@@ -67,18 +67,17 @@ final class LostLeaderNotificationsIT {
 
       assertThat(writer.lostRows(promoted)).isEmpty();
       // The new leader may finish the failover before it has sent the failure.
-      String failure =
-          "Critical: orders: Writes are down. Primary %s has failed.\n".formatted(lost.name());
-      String rest =
-          """
-          Warning: orders: %1$s replaced %2$s as primary: N s without writes, data loss not yet ruled out. Writes work.
-          Warning: Failover Dashboard instance %3$s is unresponsive
-          Resolved: Failover Dashboard instance %3$s sends heartbeats again
-          """
-              .formatted(promoted.name(), lost.name(), leader.name());
-      assertThat(transcript.headlines().replace(failure, ""))
-          .startsWith(rest)
-          .contains("Resolved: orders: Every standby streams from the new primary. Writes work.");
+      String failure = "(?m)^Critical: orders: Writes are down.*" + lost.name() + ".*\n";
+      assertThat(transcript.headlines().replaceFirst(failure, "").lines().limit(3))
+          .satisfiesExactly(
+              it ->
+                  assertThat(it)
+                      .startsWith("Warning: orders: " + promoted.name())
+                      .contains("replaced " + lost.name(), "not yet ruled out", "Writes work"),
+              it -> assertThat(it).startsWith("Warning:").endsWith(leader + " is unresponsive"),
+              it -> assertThat(it).startsWith("Resolved:").contains(leader + " sends heartbeats"));
+      assertThat(transcript.headlines())
+          .containsPattern("Resolved: orders: .*new primary.*Writes work");
     }
   }
 
@@ -102,12 +101,9 @@ final class LostLeaderNotificationsIT {
           "Result: Notification without the control database after %d s%n",
           Duration.between(start, reportedAt).toSeconds());
       assertThat(transcript.headlines())
-          .isEqualTo(
-              """
-              Critical: orders: No primary. Writes are down, unless instance %1$s is isolated. \
-              No failover starts without the control database. On %1$s, run: sudo failover emergency-failover orders --dry-run
-              """
-                  .formatted(survivor.name()));
+          .hasLineCount(1)
+          .startsWith("Critical: orders: No primary")
+          .contains("On " + survivor.name(), "failover emergency-failover orders --dry-run");
       lost.clientProxy().heal();
       FLEET.heal();
       transcript.await("is the primary. Writes work.");

@@ -9,6 +9,7 @@ import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
+import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -47,22 +48,17 @@ final class ObserversComeAndGoIT extends FleetTestBase {
     FleetInstance leader = fleet.awaitLeader();
     FleetInstance other = fleet.instancesExcept(leader).getFirst();
     LabNode primary = fleet.orders().primary().orElseThrow();
-    String target =
-        fleet.orders().nodes().stream()
-            .map(LabNode::name)
-            .filter(it -> !it.equals(primary.name()))
-            .findFirst()
-            .orElseThrow();
+    String target = RunningSystem.standbyOf(fleet.orders()).name();
     fleet.instancesExcept(leader).forEach(it -> it.network().databaseProxy().fault(LinkFault.CUT));
     try (FleetBreakpoint fleetBreakpoint =
         FleetBreakpoint.beforeStep(fleet.database(), "QUIESCE", leader.name())) {
       String requestJson = "{\"target\": \"%s\", \"reason\": \"to see\"}".formatted(target);
       leader.client().send("POST", "/api/v1/clusters/orders/switchover", requestJson);
-      Eventually.holds("the leader about to take the writers away", fleetBreakpoint::isHit);
+      Eventually.holds("the leader to be about to quiesce the primary", fleetBreakpoint::isHit);
       primary.replicationProxy().fault(target, LinkFault.SILENT);
     }
     Eventually.holds(
-        "nobody to write", () -> other.hasDiagnosis(InstanceFleet.ORDERS, "NO_PRIMARY"));
+        "no node to accept writes", () -> other.hasDiagnosis(InstanceFleet.ORDERS, "NO_PRIMARY"));
 
     leader.liberty().stop();
 

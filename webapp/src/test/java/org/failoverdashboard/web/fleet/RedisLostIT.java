@@ -46,7 +46,8 @@ final class RedisLostIT extends FleetTestBase {
   void instancesRepopulateRedisAfterFlush() {
     fleet.flushRedis();
 
-    Eventually.holds("Redis to hold what every observer sees", () -> fleet.countRedisViews() == 3);
+    Eventually.holds(
+        "Redis to hold the view of every instance", () -> fleet.countRedisViews() == 3);
     awaitSharing();
   }
 

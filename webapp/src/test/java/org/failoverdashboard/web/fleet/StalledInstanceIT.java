@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
+import org.failoverdashboard.web.access.Browser;
 import org.failoverdashboard.web.lb.HaproxyAgent;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,11 +82,7 @@ final class StalledInstanceIT extends FleetTestBase {
 
   private static int healthStatus(FleetInstance instance, String endpoint)
       throws IOException, InterruptedException {
-    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      HttpRequest request =
-          HttpRequest.newBuilder(instance.liberty().uri().resolve("/health/" + endpoint)).build();
-      return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
-    }
+    return new Browser(instance.liberty().uri()).get("/health/" + endpoint).statusCode();
   }
 
   private static boolean isAgentListening(FleetInstance instance) {

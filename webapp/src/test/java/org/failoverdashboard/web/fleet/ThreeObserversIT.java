@@ -37,7 +37,7 @@ final class ThreeObserversIT extends FleetTestBase {
       Eventually.holds(instance + " to show all", () -> showsAllInstances(instance));
       // One that another test started and killed is shown as lost for some minutes.
       List<JsonNode> entries =
-          instance.get("/api/v1/observers").valueStream().filter(this::isFleetMember).toList();
+          instance.get("/api/v1/instances").valueStream().filter(this::isFleetMember).toList();
 
       assertThat(entries).extracting(it -> it.path("name").asText()).startsWith(instance.name());
       assertThat(entries).filteredOn(it -> it.path("leads").asBoolean()).hasSize(1);

@@ -27,6 +27,7 @@ final class UpgradeOneByOneIT {
 
   /** The first to be upgraded changes the tables while the others fail over. */
   @Test
+  @Tag("smoke")
   void failsOverDuringRollingUpgrade() throws SQLException {
     assertTrue(
         Files.isDirectory(PREVIOUS_BUILD),

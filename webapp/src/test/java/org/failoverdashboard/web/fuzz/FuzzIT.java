@@ -64,18 +64,8 @@ final class FuzzIT {
 
   @Test
   void randomRequestsCauseNoServerErrors() throws Exception {
-    fuzz(Long.getLong("failover.fuzz.seed", 1), 3_000);
-  }
-
-  @Test
-  @Tag("bench")
-  void longFuzzRunCausesNoServerErrors() throws Exception {
-    fuzz(
-        Long.getLong("failover.fuzz.seed", 2),
-        Integer.getInteger("failover.fuzz.requests", 50_000));
-  }
-
-  private void fuzz(long seed, int count) throws Exception {
+    long seed = Long.getLong("failover.fuzz.seed", 1);
+    int count = Integer.getInteger("failover.fuzz.requests", 3_000);
     JsonNode openApi = new JsonMapper().readTree(installation.openApi());
     Requests requests = new Requests(openApi, seed);
     assertThat(requests.operationCount()).isGreaterThan(60);

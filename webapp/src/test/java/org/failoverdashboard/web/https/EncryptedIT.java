@@ -83,7 +83,7 @@ final class EncryptedIT {
     installation.database().enableTls(authority.sign("other-host", "dns:db.example.com"));
     terminateConnections();
     try {
-      Eventually.holds("the control database is away", () -> readinessStatus() == 503);
+      Eventually.holds("the control database is unavailable", () -> readinessStatus() == 503);
       assertThat(httpsGet("/health/ready").body()).contains("control_database");
     } finally {
       installation

@@ -5,22 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.embedded.DashboardServerSettings;
-import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.PostgresServer;
-import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.embedded.RedisServer;
-import org.failoverdashboard.embedded.RedisSettings;
-import org.failoverdashboard.embedded.RedisSettings.Role;
-import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.web.Programs;
 
@@ -29,85 +21,42 @@ import org.failoverdashboard.web.Programs;
  * reached over TLS alone.
  */
 final class EncryptedInstallation implements AutoCloseable {
-  private static final String PASSWORD = "secret of the servers 1";
-
-  private final Time time = new SystemTime();
-  private final Path directory;
-  private final CertificateAuthority authority;
-  private final PostgresServer database;
-  private final RedisServer redis;
+  private final Deployment deployment = Deployment.temporary(Programs.REPOSITORY);
+  private final CertificateAuthority authority = CertificateAuthority.in(file("authority"));
+  private final PostgresServer database = deployment.startControlDatabase();
   private final DashboardServer dashboardServer;
 
   EncryptedInstallation() throws IOException, SQLException {
-    directory = Files.createTempDirectory("failover-tls");
-    authority = CertificateAuthority.in(directory.resolve("authority"));
     ServerCertificate certificate = authority.sign("servers", "dns:localhost", "ip:127.0.0.1");
-    database = database(certificate);
-    int tlsPort = PortAllocator.shared().next();
-    redis = startRedis(certificate, tlsPort);
-    installCertificate(authority.sign("first", "dns:localhost", "ip:127.0.0.1"));
-    dashboardServer = DashboardServer.start(settings(tlsPort), time);
-    try {
-      dashboardServer.awaitReady();
-    } catch (RuntimeException failure) {
-      close();
-      throw failure;
-    }
-  }
-
-  private PostgresServer database(ServerCertificate certificate) throws SQLException {
-    PostgresServer server =
-        new PostgresServer(
-            PostgresSettings.of(
-                "control", directory.resolve("data"), PortAllocator.shared().next(), PASSWORD),
-            time);
-    server.start();
-    server.enableTls(certificate);
-    SqlClient.on(server, "postgres").execute("create database failover");
-    return server;
-  }
-
-  /** It answers in the clear, too, by which its start is seen. */
-  private RedisServer startRedis(ServerCertificate certificate, int tlsPort) {
-    List<String> tls =
-        List.of(
-            "tls-port " + tlsPort,
-            "tls-cert-file " + certificate.certificates(),
-            "tls-key-file " + certificate.key(),
-            "tls-ca-cert-file " + authority.file(),
-            "tls-auth-clients no");
-    RedisServer server =
-        new RedisServer(
-            new RedisSettings(
-                directory.resolve("redis"),
-                PortAllocator.shared().next(),
-                "s3cret",
-                false,
-                Role.SERVER,
-                tls),
-            time);
-    server.start();
-    return server;
-  }
-
-  private DashboardServerSettings settings(int redisPort) {
-    Map<String, String> environment = new HashMap<>();
+    database.enableTls(certificate);
     String caFile = authority.file().toString();
-    environment.put("FAILOVER_DB_HOST", "localhost");
-    environment.put("FAILOVER_DB_PORT", Integer.toString(database.port()));
-    environment.put("FAILOVER_DB_USER", "postgres");
-    environment.put("FAILOVER_DB_PASSWORD", PASSWORD);
-    environment.put("FAILOVER_DB_TLS", "verify-full");
-    environment.put("FAILOVER_DB_CA_FILE", caFile);
-    environment.put("FAILOVER_REDIS_URL", "rediss://:s3cret@localhost:" + redisPort);
-    environment.put("FAILOVER_REDIS_CA_FILE", caFile);
-    environment.put("FAILOVER_HTTPS_CERTIFICATE_FILE", file("shown.pem").toString());
-    environment.put("FAILOVER_HTTPS_KEY_FILE", file("shown.key").toString());
-    return Programs.freshSettings(directory.resolve("program"), environment);
+    int redisPort = Deployment.freePort();
+    // Its plain port stays open, because the check of its start uses that.
+    deployment.startRedis(
+        "tls-port " + redisPort,
+        "tls-cert-file " + certificate.certificates(),
+        "tls-key-file " + certificate.key(),
+        "tls-ca-cert-file " + caFile,
+        "tls-auth-clients no");
+    installCertificate(authority.sign("first", "dns:localhost", "ip:127.0.0.1"));
+    Map<String, String> settings =
+        Deployment.instanceSettings(
+            "encrypted",
+            new HostPort("localhost", database.port()),
+            new HostPort("localhost", redisPort));
+    settings.compute("FAILOVER_REDIS_URL", (_, url) -> url.replace("redis://", "rediss://"));
+    settings.put("FAILOVER_REDIS_CA_FILE", caFile);
+    settings.put("FAILOVER_DB_TLS", "verify-full");
+    settings.put("FAILOVER_DB_CA_FILE", caFile);
+    settings.put("FAILOVER_HTTPS_CERTIFICATE_FILE", file("shown.pem").toString());
+    settings.put("FAILOVER_HTTPS_KEY_FILE", file("shown.key").toString());
+    settings.put(LibertyServer.TUNING_VARIABLE, "small");
+    dashboardServer = deployment.startInstance("instance", settings);
+    dashboardServer.awaitReady();
   }
 
   private Path file(String name) {
-    return directory.resolve(name);
+    return deployment.directory().resolve(name);
   }
 
   /** Puts another certificate where the program was told to find one. */
@@ -128,10 +77,6 @@ final class EncryptedInstallation implements AutoCloseable {
     return dashboardServer;
   }
 
-  Time time() {
-    return time;
-  }
-
   /** How many connections of the program the control database has, encrypted or not. */
   long countConnections(boolean encrypted) {
     return SqlClient.on(database, "postgres")
@@ -143,9 +88,6 @@ final class EncryptedInstallation implements AutoCloseable {
 
   @Override
   public void close() {
-    dashboardServer.kill();
-    redis.close();
-    database.close();
-    TempDirectories.delete(directory);
+    deployment.close();
   }
 }

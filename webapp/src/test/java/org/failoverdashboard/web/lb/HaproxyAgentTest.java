@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.lb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 import static org.failoverdashboard.web.Clusters.ordersCluster;
 import static org.failoverdashboard.web.Clusters.primary;
 import static org.failoverdashboard.web.Clusters.standby;
@@ -45,16 +46,7 @@ class HaproxyAgentTest {
   void aStandbyOfAClusterThatFollowsAnotherOneIsDown() {
     ClusterView clusterView = ordersCluster(3, standby(1, NodeState.STREAMING));
     ClusterView cluster =
-        new ClusterView(
-            clusterView.id(),
-            clusterView.name(),
-            4,
-            null,
-            clusterView.diagnosis(),
-            false,
-            List.of(),
-            clusterView.nodes(),
-            clusterView.since());
+        with(with(clusterView, ClusterView::term, 4L), ClusterView::primary, null);
 
     assertThat(queryAgent(cluster, "1/primary")).contains("down");
   }
@@ -112,19 +104,7 @@ class HaproxyAgentTest {
 
   private static ClusterView withSuccessorAndClaimant(
       ClusterView it, @Nullable NodeId successor, @Nullable NodeId claimant) {
-    return new ClusterView(
-        it.id(),
-        it.name(),
-        it.term(),
-        it.primary(),
-        it.diagnosis(),
-        it.paused(),
-        it.tags(),
-        it.nodes(),
-        it.since(),
-        successor,
-        claimant,
-        null);
+    return with(with(it, ClusterView::successor, successor), ClusterView::claimant, claimant);
   }
 
   private static NodeView promotedNode(NodeState state) {

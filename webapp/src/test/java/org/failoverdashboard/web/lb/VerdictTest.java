@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.lb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 import static org.failoverdashboard.web.Clusters.ordersCluster;
 import static org.failoverdashboard.web.Clusters.primary;
 import static org.failoverdashboard.web.Clusters.standby;
@@ -42,19 +43,7 @@ class VerdictTest {
     NodeView successor = Clusters.node(2, "primary", NodeState.PRIMARY, 1_000, null, null);
     ClusterView observed = ordersCluster(3, primary(), successor);
     ClusterView cluster =
-        new ClusterView(
-            observed.id(),
-            observed.name(),
-            observed.term(),
-            observed.primary(),
-            observed.diagnosis(),
-            true,
-            observed.tags(),
-            observed.nodes(),
-            observed.since(),
-            successor.id(),
-            null,
-            null);
+        with(with(observed, ClusterView::paused, true), ClusterView::successor, successor.id());
 
     assertThat(
             cluster.nodes().stream().filter(node -> isUsable(cluster, node, TrafficType.PRIMARY)))

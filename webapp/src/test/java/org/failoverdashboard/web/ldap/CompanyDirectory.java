@@ -205,7 +205,7 @@ public final class CompanyDirectory implements AutoCloseable {
         "FAILOVER_LDAP_URL", "ldap://localhost:" + server.getListenPort(PLAIN_LISTENER));
     environment.put("FAILOVER_LDAP_BIND_DN", LOOKUP_DN);
     environment.put("FAILOVER_LDAP_BIND_PASSWORD", LOOKUP_PASSWORD);
-    environment.put("FAILOVER_LDAP_PEOPLE", "ou=people,dc=company");
+    environment.put("FAILOVER_LDAP_USERS", "ou=people,dc=company");
     environment.put("FAILOVER_LDAP_LABEL", "directory");
     environment.put("FAILOVER_LDAP_ROLES", "ldap-dba=operator");
     return environment;

@@ -1,39 +1,35 @@
 package org.failoverdashboard.web.ldap;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
-import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.access.Browser;
 
 /** The program in a real Liberty, which asks a real LDAP server over TLS. */
 final class CompanyProgram implements AutoCloseable {
+  private final Deployment deployment = Deployment.temporary(Programs.REPOSITORY);
   private final DashboardServer dashboardServer;
   private final CompanyDirectory ldap;
-  private final Path directory;
 
-  private CompanyProgram(DashboardServer dashboardServer, CompanyDirectory ldap, Path directory) {
-    this.dashboardServer = dashboardServer;
-    this.ldap = ldap;
-    this.directory = directory;
-  }
-
-  static CompanyProgram start() throws IOException {
-    Path directory = Files.createTempDirectory("failover-ldap");
-    CertificateAuthority authority = CertificateAuthority.in(directory.resolve("authority"));
-    CompanyDirectory ldap = CompanyDirectory.start(authority.sign("directory", "dns:localhost"));
+  private CompanyProgram() throws IOException {
+    var authority = CertificateAuthority.in(deployment.directory().resolve("authority"));
+    ldap = deployment.own(CompanyDirectory.start(authority.sign("directory", "dns:localhost")));
     Map<String, String> environment = ldap.environment(authority);
     environment.put("FAILOVER_LDAP_ROLES", "ldap-dba=operator; ldap-team=operator:ordesr");
     environment.put("FAILOVER_PASSWORD_ITERATIONS", "1000");
     environment.put("FAILOVER_UNREAD_SETTINGS", "Unknown setting FAILOVER_NODE_TLS");
-    return new CompanyProgram(
-        startServer(directory.resolve("program"), environment), ldap, directory);
+    dashboardServer = deployment.startInstance("program", environment);
+    dashboardServer.awaitReady();
+  }
+
+  static CompanyProgram start() throws IOException {
+    return new CompanyProgram();
   }
 
   /** The program alone, which answers. */
@@ -63,8 +59,6 @@ final class CompanyProgram implements AutoCloseable {
 
   @Override
   public void close() {
-    dashboardServer.kill();
-    ldap.close();
-    TempDirectories.delete(directory);
+    deployment.close();
   }
 }

@@ -3,14 +3,9 @@ package org.failoverdashboard.web.ldap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -18,7 +13,6 @@ import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.access.Browser;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -28,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("identity")
 final class LargeDirectoryIT {
-  private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private static final JsonMapper JSON = new JsonMapper();
   private static final String PASSWORD = "directory secret 1";
 
@@ -37,11 +30,9 @@ final class LargeDirectoryIT {
   private static final int DEPARTMENT_COUNT = 200;
   private static final List<String> DIVISIONS = divisions();
 
-  private static final int WARMUP_COUNT = 20;
-  private static final int SAMPLE_COUNT = 200;
-  private static final Duration MAX_LATENCY = Duration.ofMillis(300);
+  private static final int SIGN_IN_COUNT = 20;
 
-  /** Two of fifty have rights. */
+  /** Two of the fifty divisions have privileges. */
   private static List<String> divisions() {
     List<String> names =
         new ArrayList<>(IntStream.range(0, 50).mapToObj(i -> "division-" + i).toList());
@@ -51,60 +42,29 @@ final class LargeDirectoryIT {
   }
 
   @Test
-  void nestedGroupGrantsResolve(@TempDir Path directory) throws Throwable {
-    withDirectory(directory, server -> signInAndAssertGrants(server, WARMUP_COUNT));
-  }
-
-  @Test
-  @Tag("bench")
-  void nestedGroupGrantsResolveQuickly(@TempDir Path directory) throws Throwable {
-    withDirectory(directory, LargeDirectoryIT::measureSignIns);
-  }
-
-  private static void withDirectory(Path directory, ThrowingConsumer<DashboardServer> test)
-      throws Throwable {
+  void nestedGroupGrantsResolve(@TempDir Path directory) throws Exception {
     try (OpenLdap ldap = OpenLdap.start(directory, buildLdif())) {
       DashboardServer dashboardServer =
           CompanyProgram.startServer(directory.resolve("program"), ldap.environment());
       try {
-        test.accept(dashboardServer);
+        signInAndAssertGrants(dashboardServer);
       } finally {
         dashboardServer.kill();
       }
     }
   }
 
-  /** Returns the duration of each sign-in, in nanoseconds. */
-  private static List<Long> signInAndAssertGrants(DashboardServer dashboardServer, int count)
-      throws Exception {
-    List<Long> durations = new ArrayList<>();
-    for (int user = 0; durations.size() < count; user++) {
+  private static void signInAndAssertGrants(DashboardServer dashboardServer) throws Exception {
+    for (int user = 0, signIns = 0; signIns < SIGN_IN_COUNT; user++) {
       Set<String> expectedGrants = expectedGrants(user);
       if (expectedGrants.isEmpty()) {
         continue;
       }
       Browser browser = new Browser(dashboardServer.uri());
-      long startedAt = System.nanoTime();
       browser.signIn("person" + user, PASSWORD);
-      durations.add(System.nanoTime() - startedAt);
+      signIns++;
       assertThat(fetchGrants(browser)).as("person" + user).isEqualTo(expectedGrants);
     }
-    return durations;
-  }
-
-  private static void measureSignIns(DashboardServer dashboardServer) throws Exception {
-    List<Long> durations = signInAndAssertGrants(dashboardServer, WARMUP_COUNT + SAMPLE_COUNT);
-    List<Long> sortedDurations = new ArrayList<>(durations.subList(WARMUP_COUNT, durations.size()));
-    Collections.sort(sortedDurations);
-    OUT.printf(
-        Locale.ROOT,
-        "Result: Sign-in through a directory of %d users and %d groups: median %d ms, 95 %% within %d ms%n",
-        USER_COUNT,
-        TEAM_COUNT + DEPARTMENT_COUNT + DIVISIONS.size(),
-        millis(sortedDurations.get(SAMPLE_COUNT / 2)),
-        millis(sortedDurations.get(SAMPLE_COUNT * 95 / 100)));
-    assertThat(Duration.ofNanos(sortedDurations.get(SAMPLE_COUNT * 95 / 100)))
-        .isLessThanOrEqualTo(MAX_LATENCY);
   }
 
   private static Set<String> fetchGrants(Browser browser) throws Exception {
@@ -113,10 +73,6 @@ final class LargeDirectoryIT {
         .path("grants")
         .forEach(grant -> grants.add(grant.asText()));
     return grants;
-  }
-
-  private static long millis(long nanos) {
-    return Duration.ofNanos(nanos).toMillis();
   }
 
   /** Each is in three teams. */

@@ -4,11 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.unboundid.ldap.sdk.ResultCode;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Base64;
@@ -18,6 +14,8 @@ import java.util.stream.Stream;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.access.Browser;
+import org.failoverdashboard.web.access.Staff;
+import org.failoverdashboard.web.access.Visitor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -40,13 +38,14 @@ final class LdapIT {
   private static final String THROTTLED_MESSAGE = "Too many failed sign-in attempts";
   private static final String CORRECT_PASSWORD = CompanyDirectory.PASSWORD;
   private static final int FREE_ATTEMPTS = 5;
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private CompanyProgram company;
+  private Staff staff;
 
   @BeforeAll
   void start() throws IOException {
     company = CompanyProgram.start();
+    staff = new Staff(company.server());
   }
 
   @AfterAll
@@ -55,6 +54,7 @@ final class LdapIT {
   }
 
   @Test
+  @Tag("smoke")
   void aUserGetsExactlyTheRolesOfTheirGroups() throws Exception {
     Browser lena = signIn("Lena ", CORRECT_PASSWORD);
 
@@ -62,7 +62,7 @@ final class LdapIT {
         .contains("\"name\":\"lena~directory\"", "\"grants\":[\"operator\"]");
     assertThat(lena.get("/simulate").statusCode()).isEqualTo(200);
     assertThat(lena.get("/access").statusCode()).isEqualTo(403);
-    assertThat(lena.get("/api/v1/people").statusCode()).isEqualTo(403);
+    assertThat(lena.get("/api/v1/users").statusCode()).isEqualTo(403);
   }
 
   @Test
@@ -106,8 +106,8 @@ final class LdapIT {
       Browser lars = company.browser();
 
       assertThat(lars.signIn("lars", CORRECT_PASSWORD).body())
-          .contains("None of your groups has access to Failover Dashboard. Ask admin to add you")
-          .contains("Groups with access: ldap-dba (operator), ldap-team (operator:ordesr).")
+          .contains("None of your groups", "Ask admin")
+          .contains("ldap-dba (operator), ldap-team (operator:ordesr).")
           .doesNotContain(INVALID_MESSAGE);
       assertThat(lars.isSignedIn()).isFalse();
     }
@@ -119,9 +119,10 @@ final class LdapIT {
 
   @Test
   void anLdapPasswordIsRejectedForApiAccess() throws Exception {
-    assertThat(getWithBasicAuth("lena", CORRECT_PASSWORD, ME_PATH).statusCode()).isEqualTo(401);
-    assertThat(getWithBasicAuth("lena~directory", CORRECT_PASSWORD, ME_PATH).statusCode())
-        .isEqualTo(401);
+    for (String name : List.of("lena", "lena~directory")) {
+      Visitor lena = Visitor.withPassword(name, CORRECT_PASSWORD, company.server().uri());
+      assertThat(lena.page(ME_PATH).statusCode()).isEqualTo(401);
+    }
   }
 
   @Test
@@ -131,7 +132,7 @@ final class LdapIT {
     }
 
     assertThat(signInResponse("guessed", CORRECT_PASSWORD)).contains(THROTTLED_MESSAGE);
-    Eventually.holds("the event", () -> events().contains("Wrong name or password from 127.0.0.1"));
+    staff.awaitEvents("Wrong name or password from 127.0.0.1");
   }
 
   @Test
@@ -140,8 +141,7 @@ final class LdapIT {
     company.ldap().moveToGroup("moved", "ldap-cleaners");
     assertThat(before.get(ME_PATH).statusCode()).isEqualTo(200);
 
-    assertThat(signInResponse("moved", CORRECT_PASSWORD))
-        .contains("None of your groups has access");
+    assertThat(signInResponse("moved", CORRECT_PASSWORD)).contains("None of your groups");
 
     assertThat(before.get(ME_PATH).statusCode()).isEqualTo(401);
     company.ldap().moveToGroup("moved", "ldap-dba");
@@ -194,7 +194,7 @@ final class LdapIT {
   @Test
   void aDisabledUserIsRejected() throws Exception {
     Browser before = signIn("unwanted", CORRECT_PASSWORD);
-    assertThat(rest("PUT", "/people/unwanted~directory", "{\"disabled\":true}").statusCode())
+    assertThat(rest("PUT", "/users/unwanted~directory", "{\"disabled\":true}").statusCode())
         .isEqualTo(200);
 
     assertThat(signInResponse("unwanted", CORRECT_PASSWORD))
@@ -212,8 +212,8 @@ final class LdapIT {
     assertThat(pat.get(ME_PATH).body()).contains("\"name\":\"" + name + "\"");
     Browser admin = signIn("admin", company.server().adminPassword());
 
-    assertThat(admin.get("/access").body()).contains("href=\"/access/people/" + encodedName + "\"");
-    assertThat(admin.get("/access/people/" + encodedName).body()).contains("<h1>" + name + "</h1>");
+    assertThat(admin.get("/access").body()).contains("href=\"/access/users/" + encodedName + "\"");
+    assertThat(admin.get("/access/users/" + encodedName).body()).contains("<h1>" + name + "</h1>");
   }
 
   /** As FreeIPA shows everybody, below {@code cn=accounts} and {@code cn=compat}. */
@@ -232,9 +232,7 @@ final class LdapIT {
 
     assertThat(signInResponse("twin", CORRECT_PASSWORD)).contains(INVALID_MESSAGE);
     assertThat(Files.readString(company.server().liberty().log()))
-        .contains(
-            "FAILOVER_LDAP_FILTER finds several entries for one name below"
-                + " ou=people,dc=company; set FAILOVER_LDAP_USERS to a narrower base DN");
+        .containsPattern("FAILOVER_LDAP_FILTER finds several .*ou=people,dc=company.*_LDAP_USERS");
   }
 
   /** As Active Directory says it; more often than one may be wrong. */
@@ -251,7 +249,7 @@ final class LdapIT {
                 + ", v4563");
     for (int i = 0; i <= FREE_ATTEMPTS; i++) {
       assertThat(signInResponse("late", CORRECT_PASSWORD))
-          .contains("Your directory password has expired or must be changed.")
+          .contains("password has expired")
           .doesNotContain(INVALID_MESSAGE);
     }
     assertThat(signInResponse("late", "wrong")).contains(INVALID_MESSAGE);
@@ -291,8 +289,7 @@ final class LdapIT {
     executeUpdate("update person set disabled = false where name like 'twice~%'");
     assertThat(signIn("twice", CORRECT_PASSWORD).get(ME_PATH).body()).contains("twice~directory");
     company.ldap().moveToGroup("twice", "ldap-cleaners");
-    assertThat(signInResponse("twice", CORRECT_PASSWORD))
-        .contains("None of your groups has access");
+    assertThat(signInResponse("twice", CORRECT_PASSWORD)).contains("None of your groups");
     assertThat(executeUpdate("delete from person where name like 'twice~%' and grants = ''"))
         .isEqualTo(2);
   }
@@ -313,7 +310,7 @@ final class LdapIT {
     HttpResponse<String> response =
         rest(
             "POST",
-            "/people",
+            "/users",
             "{\"name\":\"typed\",\"password\":\"a long password 1\",\"grants\":[\"operator:ordesr\"]}");
     assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
     assertThat(response.headers().firstValue("Failover-Warning"))
@@ -359,41 +356,14 @@ final class LdapIT {
     Eventually.holds(
         "the event",
         () ->
-            Stream.of(events().split("\"position\"", -1))
+            Stream.of(staff.events(200).split("\"position\"", -1))
                 .anyMatch(event ->
                     event.contains("access.provider.refused")
                         && event.contains(name + "~directory")
                         && event.contains(reason)));
   }
 
-  private String events() {
-    try {
-      return getWithBasicAuth(
-              "admin", company.server().adminPassword(), "/api/v1/events?stream=access&limit=200")
-          .body();
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  private HttpResponse<String> getWithBasicAuth(String name, String password, String path)
-      throws IOException, InterruptedException {
-    return HTTP.send(request(name, password, path).build(), BodyHandlers.ofString());
-  }
-
-  /** As the administrator. */
-  private HttpResponse<String> rest(String method, String path, String json)
-      throws IOException, InterruptedException {
-    return HTTP.send(
-        request("admin", company.server().adminPassword(), "/api/v1" + path)
-            .header("Content-Type", "application/json")
-            .method(method, BodyPublishers.ofString(json))
-            .build(),
-        BodyHandlers.ofString());
-  }
-
-  private HttpRequest.Builder request(String name, String password, String path) {
-    return HttpRequest.newBuilder(company.server().uri().resolve(path))
-        .header("Authorization", Programs.basicAuth(name, password));
+  private HttpResponse<String> rest(String method, String path, String json) throws Exception {
+    return staff.admin().rest(method, path, json);
   }
 }

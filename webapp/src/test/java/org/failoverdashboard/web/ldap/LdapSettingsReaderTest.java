@@ -16,7 +16,7 @@ final class LdapSettingsReaderTest {
       new HashMap<>(
           Map.of(
               "FAILOVER_LDAP_URL", "ldaps://ldap.example.com",
-              "FAILOVER_LDAP_PEOPLE", "ou=people,dc=example",
+              "FAILOVER_LDAP_USERS", "ou=people,dc=example",
               "FAILOVER_LDAP_ROLES", "cn=dba,ou=groups=admin"));
 
   @Test
@@ -68,10 +68,10 @@ final class LdapSettingsReaderTest {
             + " \"ldap://ldap.example.com\" is not an ldaps://",
         "FAILOVER_LDAP_URL|ldaps://a.example.com ldap://localhost|must use the same scheme",
         "FAILOVER_LDAP_GROUPS|groups|FAILOVER_LDAP_GROUPS \"groups\" is not a valid DN",
-        "FAILOVER_LDAP_PEOPLE||FAILOVER_LDAP_USERS is missing: set it to the base DN",
+        "FAILOVER_LDAP_USERS||FAILOVER_LDAP_USERS is missing: set it to the base DN",
         "FAILOVER_LDAP_ROLES||FAILOVER_LDAP_ROLES is missing",
         "FAILOVER_LDAP_ROLES|dba=boss|\"boss\" of group dba is not a valid role",
-        "FAILOVER_LDAP_PEOPLE|people|FAILOVER_LDAP_USERS \"people\" is not a valid DN",
+        "FAILOVER_LDAP_USERS|people|FAILOVER_LDAP_USERS \"people\" is not a valid DN",
         "FAILOVER_LDAP_STARTTLS|yes|FAILOVER_LDAP_STARTTLS \"yes\" must be true or false",
         "FAILOVER_LDAP_STARTTLS|true|FAILOVER_LDAP_STARTTLS requires ldap://",
         "FAILOVER_LDAP_FILTER|(uid={0}|FAILOVER_LDAP_FILTER \"(uid={0}\" must be a filter",

@@ -12,10 +12,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
-import org.failoverdashboard.web.sso.TlsSocketFactories;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -109,7 +109,7 @@ final class LdapTlsTest {
       LdapSettings settings, CertificateAuthority trustedAuthority) throws IOException {
     return new LdapDirectory(
         settings,
-        TlsSocketFactories.of(Optional.of(trustedAuthority.file().toString())),
+        TrustedCertificates.socketFactory(Optional.of(trustedAuthority.file().toString())),
         new SystemTime());
   }
 }

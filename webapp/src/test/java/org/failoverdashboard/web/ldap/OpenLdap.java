@@ -143,8 +143,6 @@ final class OpenLdap implements AutoCloseable {
         .split("```")[1]
         .lines()
         .filter(line -> !line.isBlank())
-        // These tests bypass the launcher, which resolves this alias.
-        .map(line -> line.replace("FAILOVER_LDAP_USERS", "FAILOVER_LDAP_PEOPLE"))
         .map(line -> line.split("=", 2))
         .collect(
             Collectors.toMap(

@@ -7,10 +7,10 @@ import static org.failoverdashboard.web.Clusters.primary;
 import java.util.List;
 import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.web.Clusters;
 import org.failoverdashboard.web.json.JsonMapperProducer;
 import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.failoverdashboard.web.live.status.ClusterStatus;
-import org.failoverdashboard.web.live.status.DashboardState;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -98,12 +98,8 @@ class LiveFeedRunnerTest implements BrowserChannel.Listener {
 
   private LiveFeed newFeed() {
     feedCount++;
-    DashboardState emptyState =
-        new DashboardState(
-            "here", List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
-            List.of());
     return new LiveFeed(
-        "epoch" + feedCount, _ -> emptyState, new JsonMapperProducer().mapper(), time);
+        "epoch" + feedCount, _ -> Clusters.emptyState(), new JsonMapperProducer().mapper(), time);
   }
 
   @Override

@@ -26,7 +26,6 @@ import org.failoverdashboard.web.Clusters;
 import org.failoverdashboard.web.json.JsonMapperProducer;
 import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.failoverdashboard.web.live.status.ClusterStatus;
-import org.failoverdashboard.web.live.status.DashboardState;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 import org.failoverdashboard.web.live.status.ObserverStatus;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +45,7 @@ class LiveFeedTest {
           visibleClusters -> {
             snapshotCount++;
             time.pass(snapshotDuration);
-            return new DashboardState(
-                "here", List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
-                List.of());
+            return Clusters.emptyState();
           },
           json,
           time);

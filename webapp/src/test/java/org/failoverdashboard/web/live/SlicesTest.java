@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Instant;
 import java.util.List;
@@ -49,29 +50,12 @@ class SlicesTest {
                 new ObserverStatus.Sees(
                     "cluster-" + i, i, Diagnosis.Kind.HEALTHY, "seen", List.of()))
             .toList();
-    return new DashboardState(
-        "here",
-        List.of(new ObserverStatus("here", true, true, false, Instant.EPOCH, 0, sees)),
+    var instance = new ObserverStatus("here", true, true, false, Instant.EPOCH, 0, sees);
+    return with(
+        with(Clusters.emptyState(), DashboardState::observers, List.of(instance)),
+        DashboardState::clusters,
         IntStream.range(0, clusters)
-            .mapToObj(i ->
-                new ClusterStatus(
-                    "id-" + i,
-                    "cluster-" + i,
-                    i,
-                    null,
-                    status.diagnosis(),
-                    false,
-                    List.of(),
-                    status.since(),
-                    status.nodes(),
-                    null,
-                    null))
-            .toList(),
-        List.of(),
-        List.of(),
-        List.of(),
-        List.of(),
-        List.of(),
-        List.of());
+            .mapToObj(i -> with(status, ClusterStatus::id, "id-" + i))
+            .toList());
   }
 }

@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 import static org.failoverdashboard.web.Clusters.ordersCluster;
 import static org.failoverdashboard.web.Clusters.standby;
 
@@ -164,16 +165,10 @@ class UpdateThrottleTest {
 
   private static ClusterView viewWithEvidence(String evidence) {
     ClusterView view = viewAtPosition(1_000);
-    return new ClusterView(
-        view.id(),
-        view.name(),
-        view.term(),
-        view.primary(),
-        new Diagnosis(Diagnosis.Kind.HEALTHY, view.primary(), evidence),
-        view.paused(),
-        view.tags(),
-        view.nodes(),
-        view.since());
+    return with(
+        view,
+        ClusterView::diagnosis,
+        new Diagnosis(Diagnosis.Kind.HEALTHY, view.primary(), evidence));
   }
 
   private void recordChange(ClusterView view, long nanos) {

@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -8,16 +9,13 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.web.Clusters;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -65,34 +63,7 @@ class ClusterMetricsTest {
   }
 
   private static ClusterView cluster(NodeState state, @Nullable Duration roundTrip) {
-    NodeId id = new NodeId(new UUID(0, 1));
-    NodeView node =
-        new NodeView(
-            id,
-            "orders-1",
-            "eu",
-            "standby",
-            state,
-            "",
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            roundTrip,
-            null,
-            Instant.EPOCH,
-            null);
-    return new ClusterView(
-        new ClusterId(new UUID(0, 2)),
-        "orders",
-        1,
-        null,
-        new Diagnosis(Diagnosis.Kind.HEALTHY, null, ""),
-        false,
-        List.of(),
-        List.of(node),
-        Instant.EPOCH);
+    NodeView node = with(Clusters.standby(2, state), NodeView::roundTrip, roundTrip);
+    return Clusters.ordersCluster(1, node);
   }
 }

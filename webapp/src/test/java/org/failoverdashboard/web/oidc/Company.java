@@ -2,16 +2,14 @@ package org.failoverdashboard.web.oidc;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.ldap.CompanyDirectory;
 
@@ -20,50 +18,34 @@ final class Company implements AutoCloseable {
   static final String ROLE_MAPPING =
       "viewers=viewer; on-call=operator; orders-team=viewer operator:orders";
 
+  private final Deployment deployment = Deployment.temporary(Programs.REPOSITORY);
+  private final CompanyDirectory ldap = deployment.own(CompanyDirectory.start());
   private final DashboardServer dashboardServer;
   private final Keycloak keycloak;
-  private final CompanyDirectory ldap;
-  private final Path directory;
-
-  private Company(
-      DashboardServer dashboardServer, Keycloak keycloak, CompanyDirectory ldap, Path directory) {
-    this.ldap = ldap;
-    this.dashboardServer = dashboardServer;
-    this.keycloak = keycloak;
-    this.directory = directory;
-  }
 
   /** Both come up at the same time. */
-  static Company start() throws IOException, InterruptedException {
-    Time time = new SystemTime();
-    Path directory = Files.createTempDirectory("failover-oidc");
-    int httpPort = PortAllocator.shared().next();
-    CompanyDirectory ldap = CompanyDirectory.start();
-    int providerPort = PortAllocator.shared().next();
-    Keycloak keycloak =
-        Keycloak.start(URI.create("http://127.0.0.1:" + httpPort), directory, providerPort, time);
-    try {
-      DashboardServer dashboardServer =
-          server(directory, httpPort, environment(providerPort, ldap), time);
-      dashboardServer.awaitReady();
-      keycloak.awaitReady();
-      return new Company(dashboardServer, keycloak, ldap, directory);
-    } catch (RuntimeException | InterruptedException failure) {
-      keycloak.close();
-      throw failure;
-    }
-  }
-
-  private static Map<String, String> environment(int providerPort, CompanyDirectory ldap) {
-    Map<String, String> environment = new HashMap<>();
+  private Company() throws IOException, InterruptedException {
+    int httpPort = Deployment.freePort();
+    int providerPort = Deployment.freePort();
+    URI dashboard = URI.create("http://127.0.0.1:" + httpPort);
+    keycloak =
+        deployment.own(
+            Keycloak.start(dashboard, deployment.directory(), providerPort, deployment.time()));
+    Map<String, String> environment = new HashMap<>(ldap.environment());
     environment.put("FAILOVER_OIDC_ISSUER", Keycloak.issuer(providerPort));
     environment.put("FAILOVER_OIDC_CLIENT_ID", "failover-dashboard");
     environment.put("FAILOVER_OIDC_CLIENT_SECRET", "secret of the client 1");
     environment.put("FAILOVER_OIDC_ROLES", ROLE_MAPPING);
     environment.put("FAILOVER_OIDC_LABEL", "company");
     environment.put("FAILOVER_PASSWORD_ITERATIONS", "1000");
-    environment.putAll(ldap.environment());
-    return environment;
+    dashboardServer = server(deployment.directory(), httpPort, environment, deployment.time());
+    deployment.onClose(dashboardServer::kill);
+    dashboardServer.awaitReady();
+    keycloak.awaitReady();
+  }
+
+  static Company start() throws IOException, InterruptedException {
+    return new Company();
   }
 
   static DashboardServer server(
@@ -102,9 +84,6 @@ final class Company implements AutoCloseable {
 
   @Override
   public void close() {
-    dashboardServer.kill();
-    keycloak.close();
-    ldap.close();
-    TempDirectories.delete(directory);
+    deployment.close();
   }
 }

@@ -22,6 +22,7 @@ import java.util.Objects;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.fixtures.deployment.Commands;
 
 /**
  * A real Keycloak, as the build unpacked it, with one realm and its database in memory. It is
@@ -45,12 +46,10 @@ final class Keycloak implements AutoCloseable {
    * quick compiler alone: it is gone before the slow one has paid off.
    */
   private static final List<String> SERVER_COMMAND =
-      List.of(
-          Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+      Commands.java(
           "-Xms128m",
           "-Xmx400m",
           "-XX:+UseSerialGC",
-          "-XX:TieredStopAtLevel=1",
           "-Djava.util.concurrent.ForkJoinPool.common.threadFactory="
               + "io.quarkus.bootstrap.forkjoin.QuarkusForkJoinWorkerThreadFactory",
           "-Dkc.home.dir=" + HOME,
@@ -99,7 +98,7 @@ final class Keycloak implements AutoCloseable {
           text.replace("@PROGRAM@", dashboardUri.toString()));
     }
     Path log = logDirectory.resolve("keycloak.log");
-    build(log, time);
+    build(log);
     URI baseUri = URI.create("http://localhost:" + port);
     List<String> command = new ArrayList<>(SERVER_COMMAND);
     command.addAll(
@@ -117,7 +116,7 @@ final class Keycloak implements AutoCloseable {
         time);
   }
 
-  private static void build(Path log, Time time) throws IOException, InterruptedException {
+  private static void build(Path log) throws IOException {
     if (Files.exists(BUILD_MARKER)) {
       return;
     }
@@ -133,12 +132,8 @@ final class Keycloak implements AutoCloseable {
             ENVIRONMENT,
             HOME,
             log);
-    long limit = time.nanoTime() + START_TIMEOUT.toNanos();
-    while (buildProcess.isAlive()) {
-      if (time.nanoTime() - limit > 0) {
-        buildProcess.killTree();
-      }
-      time.sleep(POLL_INTERVAL);
+    if (!buildProcess.awaitExit(START_TIMEOUT)) {
+      buildProcess.killTree();
     }
     if (buildProcess.exitCode() != 0) {
       throw new IOException("Keycloak cannot be built:\n" + buildProcess.logTail());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
@@ -38,7 +37,6 @@ import org.failoverdashboard.web.sso.SignInRefusal;
 import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,14 +48,15 @@ final class OidcCodeExchangeTest {
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final FakeProvider fake = provider();
+  private final FakeProvider fake;
   private final OidcLoginState oidcLoginState = OidcLoginState.create("/", Instant.EPOCH);
-  private final OidcHttpClient http = http();
+  private final OidcHttpClient http;
   private final List<String> revokedSubjects = new ArrayList<>();
-  private OidcProvider provider;
+  private final OidcProvider provider;
 
-  @BeforeEach
-  void discover() throws Exception {
+  OidcCodeExchangeTest() throws Exception {
+    fake = new FakeProvider();
+    http = OidcHttpClient.withTrustedCa(Optional.empty());
     provider = OidcProvider.discover(fake.settings(), http);
   }
 
@@ -133,7 +132,7 @@ final class OidcCodeExchangeTest {
     SignInRefusedException refused =
         catchThrowableOfType(SignInRefusedException.class, this::exchange);
 
-    assertThat(refused.refusal()).isEqualTo(SignInRefusal.AWAY);
+    assertThat(refused.refusal()).isEqualTo(SignInRefusal.PROVIDER_UNAVAILABLE);
     assertThat(refused.detail()).contains(fake.baseUrl() + "/token is unavailable");
   }
 
@@ -255,7 +254,7 @@ final class OidcCodeExchangeTest {
     assertThat(new OidcClaimMapper(fake.settings()).toUser(exchange()).name())
         .isEqualTo("jane~company");
 
-    fake.userInfo = fake.userInfo.replace("4711", "somebody else");
+    fake.userInfo = fake.userInfo.replace("4711", "another subject");
     assertThat(refusalForClaim("preferred_username", null)).isEqualTo(SignInRefusal.NO_NAME);
   }
 
@@ -284,7 +283,7 @@ final class OidcCodeExchangeTest {
     SignInRefusedException refused =
         catchThrowableOfType(SignInRefusedException.class, this::exchange);
 
-    assertThat(refused.refusal()).isEqualTo(SignInRefusal.AWAY);
+    assertThat(refused.refusal()).isEqualTo(SignInRefusal.PROVIDER_UNAVAILABLE);
     assertThat(refused.detail()).contains("/userinfo is unavailable", "status " + status);
   }
 
@@ -293,7 +292,7 @@ final class OidcCodeExchangeTest {
     fake.status = 503;
 
     assertThat(catchThrowableOfType(SignInRefusedException.class, this::exchange).refusal())
-        .isEqualTo(SignInRefusal.AWAY);
+        .isEqualTo(SignInRefusal.PROVIDER_UNAVAILABLE);
   }
 
   /** As Zitadel names roles: each with the organisations that gave it. */
@@ -420,21 +419,5 @@ final class OidcCodeExchangeTest {
             "Jane",
             "groups",
             List.of("dba")));
-  }
-
-  private static FakeProvider provider() {
-    try {
-      return new FakeProvider();
-    } catch (IOException | JOSEException failure) {
-      throw new AssertionError(failure);
-    }
-  }
-
-  private static OidcHttpClient http() {
-    try {
-      return OidcHttpClient.withTrustedCa(Optional.empty());
-    } catch (IOException failure) {
-      throw new AssertionError(failure);
-    }
   }
 }

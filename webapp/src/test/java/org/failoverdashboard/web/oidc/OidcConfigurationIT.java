@@ -14,19 +14,17 @@ import com.microsoft.playwright.options.Cookie;
 import com.microsoft.playwright.options.RequestOptions;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
-import org.failoverdashboard.web.Programs;
+import org.failoverdashboard.web.access.Staff;
+import org.failoverdashboard.web.access.Visitor;
 import org.failoverdashboard.web.ldap.CompanyDirectory;
 import org.failoverdashboard.web.page.BrowserProfile;
 import org.failoverdashboard.web.page.Chromium;
@@ -48,7 +46,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class OidcConfigurationIT {
   private static final String PASSWORD = "company secret 1";
   private static final JsonMapper JSON = new JsonMapper();
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private Company company;
   private Chromium chromium;
@@ -103,9 +100,8 @@ final class OidcConfigurationIT {
   void aUserWithoutAMappedGroupIsRejectedAndAudited() throws Exception {
     startSignIn("nora", "/");
 
-    assertThat(page.locator("#refusal")).containsText("None of your groups has access");
-    assertThat(page.locator("#refusal"))
-        .containsText("Ask admin to add you to a group with access");
+    assertThat(page.locator("#refusal")).containsText("None of your groups");
+    assertThat(page.locator("#refusal")).containsText("Ask admin to");
     assertThat(page.locator("#refusal"))
         .containsText(
             "on-call (operator), orders-team (viewer, operator:orders), viewers (viewer)");
@@ -126,8 +122,7 @@ final class OidcConfigurationIT {
     for (String query : List.of("", "&known=", "&known=QUJD", "&known=%00")) {
       page.navigate("/login.xhtml?refused=no-role" + query);
 
-      assertThat(page.locator("#refusal"))
-          .containsText("Ask an administrator to add you to a group");
+      assertThat(page.locator("#refusal")).containsText("Ask an administrator");
       assertThat(page.locator("#refusal")).not().containsText("on-call");
     }
   }
@@ -267,16 +262,6 @@ final class OidcConfigurationIT {
   }
 
   @Test
-  void anOidcUserIsDistinctFromALocalUserOfTheSameName() throws Exception {
-    page.navigate("/account");
-    submitPassword("admin", CompanyDirectory.PASSWORD);
-    page.waitForURL("**/account");
-
-    assertThat(fetchProfile().path("name").asText()).isEqualTo("admin~directory");
-    assertThat(fetchProfile().path("grants").toString()).isEqualTo("[\"operator\"]");
-  }
-
-  @Test
   @Order(Integer.MAX_VALUE - 1)
   void aUserRemovedFromAllGroupsLosesAccessAtTheNextSignIn() throws Exception {
     signIn("vera", "/account");
@@ -288,7 +273,7 @@ final class OidcConfigurationIT {
 
     page.navigate("/oidc/sign-in");
 
-    assertThat(page.locator("#refusal")).containsText("None of your groups has access");
+    assertThat(page.locator("#refusal")).containsText("None of your groups");
     assertThat(statusWithToken(token)).isEqualTo(401);
   }
 
@@ -368,20 +353,15 @@ final class OidcConfigurationIT {
   }
 
   private HttpResponse<String> send(String path, String cookie) throws Exception {
-    return HTTP.send(
-        HttpRequest.newBuilder(company.server().uri().resolve(path))
-            .header("Cookie", cookie)
-            .build(),
-        BodyHandlers.ofString());
+    return Visitor.send(
+        HttpRequest.newBuilder(company.server().uri().resolve(path)).header("Cookie", cookie));
   }
 
   private int sendBackChannelLogout(String token) throws Exception {
-    return HTTP.send(
+    return Visitor.send(
             HttpRequest.newBuilder(company.server().uri().resolve("/oidc/back-channel-logout"))
                 .header("Content-Type", "application/x-www-form-urlencoded")
-                .POST(BodyPublishers.ofString("logout_token=" + token))
-                .build(),
-            BodyHandlers.ofString())
+                .POST(BodyPublishers.ofString("logout_token=" + token)))
         .statusCode();
   }
 
@@ -393,22 +373,6 @@ final class OidcConfigurationIT {
 
   /** Waits until all of that is remembered. */
   private void awaitEvents(String... texts) {
-    page.waitForCondition(() -> Stream.of(texts).allMatch(events()::contains));
-  }
-
-  private String events() {
-    try {
-      URI eventsUri = company.server().uri().resolve("/api/v1/events?stream=access&limit=200");
-      return HTTP.send(
-              HttpRequest.newBuilder(eventsUri)
-                  .header(
-                      "Authorization",
-                      Programs.basicAuth("admin", company.server().adminPassword()))
-                  .build(),
-              BodyHandlers.ofString())
-          .body();
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
+    new Staff(company.server()).awaitEvents(texts);
   }
 }

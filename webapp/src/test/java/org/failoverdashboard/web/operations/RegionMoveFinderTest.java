@@ -2,6 +2,7 @@ package org.failoverdashboard.web.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.lang.reflect.Proxy;
 import java.time.Instant;
@@ -95,21 +96,19 @@ class RegionMoveFinderTest {
   private static Incident failover(String cluster, long offsetMs) {
     Instant start = START.plusMillis(offsetMs);
     Instant end = start.plusMillis(900);
-    return new Incident(
-        new UUID(start.toEpochMilli() << 16, 0),
-        cluster,
-        Incident.Kind.FAILOVER,
-        Incident.State.RESOLVED,
-        start,
-        end,
-        "old",
-        "new",
-        900L,
-        0L,
-        List.of(new Incident.Phase(IncidentPhase.WRITABLE, end, 900, "writable")),
-        true,
-        null,
-        null,
-        "eu-1");
+    Incident incident =
+        new Incident(
+            new UUID(start.toEpochMilli() << 16, 0),
+            cluster,
+            Incident.Kind.FAILOVER,
+            Incident.State.RESOLVED,
+            start,
+            end,
+            "old",
+            "new",
+            900L,
+            0L,
+            List.of(new Incident.Phase(IncidentPhase.WRITABLE, end, 900, "writable")));
+    return with(with(incident, Incident::lossExcluded, true), Incident::region, "eu-1");
   }
 }

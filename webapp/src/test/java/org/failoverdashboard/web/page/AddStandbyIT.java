@@ -23,7 +23,7 @@ final class AddStandbyIT extends BrowserTestBase {
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby = RunningSystem.standbyOf(system.catalog());
     String path = "/clusters/catalog/nodes/" + standby.name();
-    JsonNode node = system.dashboard().client().get("/api/v1" + path);
+    JsonNode node = client.get("/api/v1" + path);
     AdminRestClient admin = new AdminRestClient(system.dashboard().program());
     assertThat(admin.delete(path, admin.get(path).header("ETag")).status()).isEqualTo(204);
     try {
@@ -46,10 +46,7 @@ final class AddStandbyIT extends BrowserTestBase {
       if (current.status() == 200) {
         admin.put(path, current.header("ETag"), restoredNode.toString());
       } else {
-        system
-            .dashboard()
-            .client()
-            .send("POST", "/api/v1/clusters/catalog/nodes", restoredNode.toString());
+        client.send("POST", "/api/v1/clusters/catalog/nodes", restoredNode.toString());
       }
     }
   }
@@ -92,13 +89,11 @@ final class AddStandbyIT extends BrowserTestBase {
   private void rebuild() {
     page.locator("#rebuild").click();
     assertThat(page.locator("dialog[open]")).containsText("is replaced with a copy");
-    page.locator("dialog[open] [name=reason]").fill("new standby");
-    page.locator("dialog[open] [type=submit]").click();
+    submitReason(page.locator("dialog[open]"), "new standby");
     system.awaitCondition(
         "the end of the rebuild",
         () -> {
-          JsonNode job =
-              system.dashboard().client().get("/api/v1/clusters/catalog/jobs").at("/items/0");
+          JsonNode job = client.get("/api/v1/clusters/catalog/jobs").at("/items/0");
           return job.path("reason").asText().equals("new standby")
               && !job.path("state").asText().equals("RUNNING");
         });

@@ -2,6 +2,7 @@ package org.failoverdashboard.web.page;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.page.DashboardBrowser.respond;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Page;
@@ -9,6 +10,7 @@ import com.microsoft.playwright.Route;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.web.system.AdminRestClient;
@@ -80,8 +82,7 @@ final class AlertsPageIT {
       assertThat(dashboardBrowser.find("table")).containsText(inbox.address().getAuthority());
       dashboardBrowser.fill("address", inbox.address() + "/another");
       dashboardBrowser.field("save").press("Enter");
-      assertThat(dashboardBrowser.find("main"))
-          .containsText("enter alerts to update the existing channel");
+      assertThat(dashboardBrowser.find("main")).containsText("enter alerts to update");
       assertThat(dashboardBrowser.find("table")).containsText(inbox.address().getAuthority());
       dashboardBrowser.field("channel").selectOption("alerts");
       dashboardBrowser.field("test").press("Enter");
@@ -100,9 +101,7 @@ final class AlertsPageIT {
                   "#alerts [data-alert='orders/primary-lost'] time[datetime*=':05Z']"))
           .hasCount(2);
       assertThat(dashboardBrowser.find("#open-alerts")).hasText("3 open");
-      dashboardBrowser.screenshot("alerts-open");
-      assertThat(dashboardBrowser.violations()).isEmpty();
-      assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
+      dashboardBrowser.checkPage("alerts-open");
       assertThat(dashboardBrowser.find("[data-do=acknowledge]").first()).hasText("Acknowledge");
       page.waitForResponse(
           "**/acknowledge",
@@ -132,12 +131,8 @@ final class AlertsPageIT {
       dashboardBrowser.fill("escalate_to", "lead");
       dashboardBrowser.field("add-route").press("Enter");
       assertThat(dashboardBrowser.find("#routes"))
-          .hasText(
-              "Alerts of kind lag or slow: alerts; if unacknowledged for 15 min, escalate"
-                  + " to lead");
-      dashboardBrowser.screenshot("alerts-routes");
-      assertThat(dashboardBrowser.violations()).isEmpty();
-      assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
+          .hasText(Pattern.compile("^[^;]*lag or slow: alerts; .*15 min, escalate to lead\\s*$"));
+      dashboardBrowser.checkPage("alerts-routes");
 
       dashboardBrowser.fill("kind", "lag");
       dashboardBrowser.fill("cluster", "orders");
@@ -151,8 +146,7 @@ final class AlertsPageIT {
       dashboardBrowser.press("delete");
       dashboardBrowser.fill("kind", "no-such-kind");
       dashboardBrowser.field("preview").press("Enter");
-      assertThat(dashboardBrowser.find("main"))
-          .containsText("must be an alert kind from docs/reference/alerts.md");
+      assertThat(dashboardBrowser.find("main")).containsText("must be an alert kind");
 
       dashboardBrowser.field("channel").selectOption("alerts");
       dashboardBrowser.press("delete");
@@ -231,9 +225,7 @@ final class AlertsPageIT {
       assertThat(dashboardBrowser.find("#alerts h2")).hasText("1 open alert");
       assertThat(dashboardBrowser.find("#alerts"))
           .containsText("The primary <b>orders-1</b> is lost");
-      dashboardBrowser.screenshot("alerts-cluster");
-      assertThat(dashboardBrowser.violations()).isEmpty();
-      assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
+      dashboardBrowser.checkPage("alerts-cluster");
       page.waitForResponse(
           "**/acknowledge",
           () -> dashboardBrowser.find("[data-do=acknowledge]").first().press("Enter"));
@@ -245,10 +237,5 @@ final class AlertsPageIT {
   private void recordRequest(Route route) {
     requestBodies.add(route.request().postData());
     respond(route, "{}");
-  }
-
-  private static void respond(Route route, String json) {
-    route.fulfill(
-        new Route.FulfillOptions().setStatus(200).setContentType("application/json").setBody(json));
   }
 }

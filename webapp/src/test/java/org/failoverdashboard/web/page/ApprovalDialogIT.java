@@ -7,11 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.microsoft.playwright.Locator;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Optional;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
@@ -19,6 +15,7 @@ import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.web.Programs;
+import org.failoverdashboard.web.access.Visitor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,8 +25,6 @@ final class ApprovalDialogIT extends BrowserTestBase {
   private static final String NAME = "dialog.ann";
   private static final String TEMPORARY_PASSWORD = "a given password of ann";
   private static final String PASSWORD = "the own password of ann";
-
-  private final HttpClient http = HttpClient.newHttpClient();
 
   @Override
   void tidyUp() {
@@ -47,7 +42,7 @@ final class ApprovalDialogIT extends BrowserTestBase {
     createRequester();
     LabNode deadPrimary = system.catalog().primary().orElseThrow();
     deadPrimary.server().killHost();
-    JsonNode ordered = system.await("an order that waits", this::requestFailover);
+    JsonNode ordered = system.await("a request that awaits approval", this::requestFailover);
 
     dashboardBrowser.signIn("/clusters/catalog?do=failover").awaitLive();
     assertThat(dashboardBrowser.find("dialog[data-order=failover] .progress"))
@@ -65,27 +60,23 @@ final class ApprovalDialogIT extends BrowserTestBase {
     assertThat(approveButton).isDisabled();
     dialog.locator("[name=reason]").fill("I looked at the host");
     assertThat(approveButton).isEnabled();
-    assertThat(dashboardBrowser.violations()).isEmpty();
-    dashboardBrowser.screenshot("dialog-approval");
+    dashboardBrowser.checkAccessibility("dialog-approval");
     approveButton.click();
 
     assertThat(dialog.locator(".answered")).containsText("Approved");
     assertThat(pendingApproval).hasCount(0);
     String operation = "/api/v1/operations/" + ordered.get("id").asText();
-    system.await(
-        "the failover",
-        () ->
-            Optional.of(system.dashboard().client().get(operation).get("state").asText())
-                .filter("COMPLETED"::equals));
+    system.awaitCondition(
+        "the failover", () -> client.get(operation).get("state").asText().equals("COMPLETED"));
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   private void createRequester() throws Exception {
-    system.dashboard().client().send("DELETE", "/api/v1/people/" + NAME, "");
+    system.dashboard().client().send("DELETE", "/api/v1/users/" + NAME, "");
     String userJson =
         "{\"name\":\"%s\",\"password\":\"%s\",\"grants\":[\"operator:catalog\"]}"
             .formatted(NAME, TEMPORARY_PASSWORD);
-    assertThat(system.dashboard().client().send("POST", "/api/v1/people", userJson).status())
+    assertThat(system.dashboard().client().send("POST", "/api/v1/users", userJson).status())
         .isEqualTo(201);
     String passwordChange =
         "{\"old_password\":\"%s\",\"password\":\"%s\"}".formatted(TEMPORARY_PASSWORD, PASSWORD);
@@ -106,14 +97,8 @@ final class ApprovalDialogIT extends BrowserTestBase {
   }
 
   private HttpResponse<String> post(String password, String path, String json) throws Exception {
-    URI address = URI.create(system.dashboard().program().uri() + "/api/v1" + path);
-    return http.send(
-        HttpRequest.newBuilder(address)
-            .header("Authorization", Programs.basicAuth(NAME, password))
-            .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString(json))
-            .build(),
-        BodyHandlers.ofString());
+    URI server = system.dashboard().program().uri();
+    return Visitor.withPassword(NAME, password, server).rest("POST", path, json);
   }
 
   private static PolicyForm approvalPolicy() {

@@ -3,27 +3,16 @@ package org.failoverdashboard.web.page;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.util.Objects;
-import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.SqlClient;
-import org.failoverdashboard.web.system.AdminRestClient;
-import org.failoverdashboard.web.system.CliExampleRunner;
-import org.failoverdashboard.web.system.RunningSystem;
+import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shows and dismisses a stored archive gap. WalArchiveIT tests how gaps are found. */
 @Tag("forms")
-final class ArchiveGapPageIT {
-  private final RunningSystem system = RunningSystem.get();
-  private final DashboardServer server = system.dashboard().program();
-  private final DashboardClient client = system.dashboard().client();
-  private final SqlClient control =
-      SqlClient.on(Objects.requireNonNull(server.database()), "failover");
+final class ArchiveGapPageIT extends BrowserTestBase {
+  private final SqlClient control = Programs.controlDatabase(system.dashboard().program());
 
   @AfterEach
   void deleteGap() {
@@ -33,43 +22,25 @@ final class ArchiveGapPageIT {
   @Test
   void archiveGapAlertStaysOpenUntilDismissedOnThePage() {
     storeGap();
-    try (DashboardBrowser browser = new DashboardBrowser(system, BrowserProfile.LIGHT)) {
-      browser.signIn("/clusters/orders").awaitLive();
-      system.awaitCondition("the alert opens", this::isAlertOpen);
-      assertThat(browser.find("main"))
-          .containsText("000000010000000000000005 to 000000010000000000000007");
-      browser.screenshot("archive-gap");
-      browser.find("[data-do=dismiss-archive-gap]:visible").first().click();
-      browser.find("#dismiss-archive-gap-reason").fill("took a full backup");
-      browser.find("dialog[open] [type=submit]").click();
-      system.awaitCondition("the alert ends", () -> !isAlertOpen());
-      assertThat(browser.find("[data-do=dismiss-archive-gap]:visible")).hasCount(0);
-    }
+    dashboardBrowser.signIn("/clusters/orders").awaitLive();
+    system.awaitCondition("the alert opens", () -> isAlertOpen("archive-gap"));
+    assertThat(dashboardBrowser.find("main"))
+        .containsText("000000010000000000000005 to 000000010000000000000007");
+    dashboardBrowser.screenshot("archive-gap");
+    dashboardBrowser.find("[data-do=dismiss-archive-gap]:visible").first().click();
+    dashboardBrowser.find("#dismiss-archive-gap-reason").fill("took a full backup");
+    dashboardBrowser.find("dialog[open] [type=submit]").click();
+    system.awaitCondition("the alert ends", () -> !isAlertOpen("archive-gap"));
+    assertThat(dashboardBrowser.find("[data-do=dismiss-archive-gap]:visible")).hasCount(0);
   }
 
   @Test
-  void cliCommandDismissesArchiveGapOnce() throws IOException, InterruptedException {
+  void cliCommandDismissesArchiveGapOnce() throws Exception {
     storeGap();
-    JsonNode key =
-        client
-            .send("POST", "/api/v1/keys", "{\"name\": \"gap\", \"grants\": [\"operator\"]}")
-            .body();
-    try {
-      CliExampleRunner cli = new CliExampleRunner(server.uri(), key.path("secret").asText());
-      String command = "./failover dismiss-gap orders --reason verified";
-      assertThat(cli.run(command).output()).contains("Done");
-      assertThat(cli.run(command).output()).contains("no archive gap to dismiss");
-    } finally {
-      new AdminRestClient(server).delete("/keys/" + key.at("/key/id").asText(), "1");
-    }
-  }
+    String command = "dismiss-gap orders --reason verified";
 
-  private boolean isAlertOpen() {
-    return client
-        .get("/api/v1/alerts")
-        .path("open")
-        .findValuesAsText("kind")
-        .contains("archive-gap");
+    assertThat(system.runCli(command)).contains("Done");
+    assertThat(system.runCli(command)).contains("no archive gap to dismiss");
   }
 
   private void storeGap() {

@@ -11,7 +11,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.failoverdashboard.lab.DashboardClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,8 +39,7 @@ final class AuditIT extends BrowserTestBase {
     assertThat(timeElement.locator(".on-screen"))
         .hasText(TIME_FORMAT.format(timestamp.atZone(ZoneId.of("Europe/Berlin"))));
     assertThat(timeElement).hasAttribute("title", new DisplayFormat().utc(timestamp));
-    dashboardBrowser.screenshot("audit");
-    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.checkAccessibility("audit");
 
     dashboardBrowser.find("#from").fill("yesterday");
     dashboardBrowser.find("#filters button").click();
@@ -55,19 +53,19 @@ final class AuditIT extends BrowserTestBase {
   void restApiPaginatesByCursorAndExportsJsonLines() {
     pauseAndResume("a narwhal", "no narwhal");
 
-    JsonNode first = client().get("/api/v1/audit?text=narwhal&limit=1");
+    JsonNode first = client.get("/api/v1/audit?text=narwhal&limit=1");
     JsonNode second =
-        client()
-            .get("/api/v1/audit?text=narwhal&limit=1&cursor=" + first.path("next_cursor").asText());
+        client.get(
+            "/api/v1/audit?text=narwhal&limit=1&cursor=" + first.path("next_cursor").asText());
     assertThat(first.path("items").get(0).path("reason").asText()).isEqualTo("no narwhal");
     assertThat(second.path("items").get(0).path("reason").asText()).isEqualTo("a narwhal");
     assertThat(second.path("next_cursor").isNull()).isTrue();
 
-    String csv = client().get("/api/v1/audit/export?text=narwhal").asText();
+    String csv = client.get("/api/v1/audit/export?text=narwhal").asText();
     assertThat(csv.lines()).hasSize(3);
     assertThat(csv.lines().findFirst())
         .hasValueSatisfying(header -> assertThat(header).startsWith("at,"));
-    JsonNode line = client().get("/api/v1/audit/export?text=narwhal&format=jsonl");
+    JsonNode line = client.get("/api/v1/audit/export?text=narwhal&format=jsonl");
     assertThat(line.path("reason").asText()).isEqualTo("no narwhal");
   }
 
@@ -82,7 +80,7 @@ final class AuditIT extends BrowserTestBase {
         "/export?to=now"
       })
   void invalidAuditRequestReturnsProblemDetails(String query) {
-    var answer = client().send("GET", "/api/v1/audit" + query, "");
+    var answer = client.send("GET", "/api/v1/audit" + query, "");
 
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.body().path("errors")).isNotEmpty();
@@ -93,12 +91,8 @@ final class AuditIT extends BrowserTestBase {
         List.of(List.of("pause", pauseReason), List.of("resume", resumeReason))) {
       String path = "/api/v1/clusters/catalog/" + request.getFirst();
       int status =
-          client().send("POST", path, "{\"reason\": \"" + request.getLast() + "\"}").status();
+          client.send("POST", path, "{\"reason\": \"" + request.getLast() + "\"}").status();
       assertThat(status).isEqualTo(200);
     }
-  }
-
-  private DashboardClient client() {
-    return system.dashboard().client();
   }
 }

@@ -3,6 +3,7 @@ package org.failoverdashboard.web.page;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,8 +27,9 @@ final class BadAddressesIT extends BrowserTestBase {
         "/inventory/clusters/nobody",
         "/inventory/clusters/orders/nodes/nobody",
         "/access/nothing",
-        "/access/people/nobody",
+        "/access/users/nobody",
         "/clusters/orders/nodes",
+        "/clusters/orders/no-tab",
         "/audit/nothing",
         "/no-such-page",
         "/no-such-page.xhtml"
@@ -57,9 +59,7 @@ final class BadAddressesIT extends BrowserTestBase {
     dashboardBrowser.signIn("/?cluster=nobody&state=broken&tag=none").awaitLive();
 
     assertThat(dashboardBrowser.find("#filter-wrong"))
-        .containsText(
-            "There is no state called broken. There is no cluster called nobody. There is no tag"
-                + " called none.");
+        .containsText(Pattern.compile("no state .*broken.*no cluster .*nobody.*no tag .*none"));
     dashboardBrowser.find("#filter button").click();
     assertThat(dashboardBrowser.find("#filter-wrong")).isHidden();
     assertThat(dashboardBrowser.find("#clusters tr")).hasCount(2);

@@ -43,9 +43,9 @@ final class BadInputIT extends BrowserTestBase {
           /inventory/clusters/discover    | host             | ''               | find   | missing
           /inventory/clusters/discover    | port             | 0                | find   | 65535
           /inventory/clusters/discover    | regions          | without a sign   | find   | node = value
-          /access/people/new              | name             | Not A Name       | save   | lower-case
-          /access/people/new              | password         | short            | save   | 12 to 128
-          /access/people/new              | grants           | boss             | save   | auditor
+          /access/users/new              | name             | Not A Name       | save   | lower-case
+          /access/users/new              | password         | short            | save   | 12 to 128
+          /access/users/new              | grants           | boss             | save   | auditor
           /access/keys                    | name             | ''               | create | 1 to 63
           /access/keys                    | expires_in_days  | 367              | create | 366
           /access/keys                    | key              | ''               | revoke | choose one
@@ -85,12 +85,10 @@ final class BadInputIT extends BrowserTestBase {
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
     for (String kind : new String[] {"pause", "maintenance"}) {
       dashboardBrowser.startAction(kind);
-      Locator dialog = page.locator("dialog[data-order=" + kind + "]");
-      dialog.locator("[name=reason]").fill("  ");
-      dialog.locator("[type=submit]").click();
+      Locator dialog = dialog(kind);
+      submitReason(dialog, "  ");
       assertThat(dialog.locator(".field .ui-message-error")).hasText("Enter a reason.");
-      dialog.locator("[name=reason]").fill("x".repeat(2_001));
-      dialog.locator("[type=submit]").click();
+      submitReason(dialog, "x".repeat(2_001));
       assertThat(dialog.locator(".field .ui-message-error")).containsText("characters");
       assertThat(dashboardBrowser.violations()).isEmpty();
       assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();

@@ -7,7 +7,6 @@ import com.microsoft.playwright.Locator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.failoverdashboard.lab.DashboardClient;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Test;
 /** Tests the circuit breaker's notice and release, with three of five clusters unreachable. */
 @Tag("forms")
 final class CircuitBreakerPageIT extends BrowserTestBase {
-  private static final String IMPORT_PATH = "/api/v1/inventory/import?dry_run=false";
 
   /** A cluster on a closed port. */
   private static final String DEAD_CLUSTER_YAML =
@@ -31,7 +29,6 @@ final class CircuitBreakerPageIT extends BrowserTestBase {
 
   private static final int CLUSTER_COUNT = REGIONS.size();
 
-  private final DashboardClient client = system.dashboard().client();
   private final String before = client.get("/api/v1/inventory").asText();
 
   @BeforeEach
@@ -61,14 +58,12 @@ final class CircuitBreakerPageIT extends BrowserTestBase {
     Locator dialog = dashboardBrowser.find("dialog[data-order=storm-brake]");
     dialog.locator("[type=submit]").click();
     assertThat(dialog).containsText("Enter a reason.");
-    assertThat(dashboardBrowser.violations()).isEmpty();
-    dashboardBrowser.screenshot("dialog-storm-brake");
-    dialog.locator("[name=reason]").fill("these three are being moved");
-    dialog.locator("[type=submit]").click();
+    dashboardBrowser.checkAccessibility("dialog-storm-brake");
+    submitReason(dialog, "these three are being moved");
 
     assertThat(dialog).isHidden();
     assertThat(notice).hasCount(0);
-    assertThat(client.get("/api/v1/storm-brake").path("on").asBoolean()).isFalse();
+    assertThat(client.get("/api/v1/circuit-breaker").path("on").asBoolean()).isFalse();
 
     assertThat(dashboardBrowser.find("#incidents .edge-failed")).hasCount(CLUSTER_COUNT);
     client.postYaml(IMPORT_PATH + "&prune=true", before);

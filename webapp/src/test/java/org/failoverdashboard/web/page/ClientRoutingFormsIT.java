@@ -132,7 +132,7 @@ final class ClientRoutingFormsIT extends BrowserTestBase {
   }
 
   private JsonNode cluster() {
-    return system.dashboard().client().get("/api/v1/clusters/catalog");
+    return client.get("/api/v1/clusters/catalog");
   }
 
   /** The shared reset imports a document that omits poolers and DNS names, which keeps them. */

@@ -5,19 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Frame;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.web.Programs;
+import org.failoverdashboard.web.access.Visitor;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +27,6 @@ final class ConsoleIT {
   private static final String RATE_LIMIT_SETTING = "failover.limits.requests-per-second";
 
   private static final int TOO_MANY_REQUESTS = 429;
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private final RunningSystem system = RunningSystem.get();
   private final Path serverXml = system.directory("console").resolve("conf/server.xml");
@@ -62,24 +58,18 @@ final class ConsoleIT {
       setVariable(editor, "failover.https.port", Integer.toString(otherPort));
       editor.locator("#navbarEditorButtonsSave").click();
 
-      system.await(
-          "the other port",
-          () -> PortAllocator.isFree(otherPort) ? Optional.empty() : Optional.of(""));
+      system.awaitCondition("the other port", () -> !PortAllocator.isFree(otherPort));
       assertThat(dashboardServer.liberty().log()).content().contains(" I CWWKO0219I");
-      system.await(
-          "the limit", () -> isRateLimited(dashboardServer) ? Optional.of("") : Optional.empty());
+      system.awaitCondition("the limit", () -> isRateLimited(dashboardServer));
     }
   }
 
   /** Whether some requests at once are: strangers are counted by their address. */
   private static boolean isRateLimited(DashboardServer dashboardServer) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(dashboardServer.uri().resolve("/api/v1/me")).build();
+    Visitor anonymous = Visitor.anonymous(dashboardServer.uri());
     boolean throttled = false;
     for (int i = 0; i < 10; i++) {
-      throttled |=
-          HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode()
-              == TOO_MANY_REQUESTS;
+      throttled |= anonymous.page("/api/v1/me").statusCode() == TOO_MANY_REQUESTS;
     }
     return throttled;
   }

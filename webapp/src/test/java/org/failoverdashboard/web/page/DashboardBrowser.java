@@ -4,6 +4,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
@@ -203,6 +204,16 @@ final class DashboardBrowser implements AutoCloseable {
     return true;
   }
 
+  /** Also takes a screenshot. */
+  void checkAccessibility(String name) {
+    screenshot(name);
+    Assertions.assertThat(violations()).as(name).isEmpty();
+  }
+
+  static void respond(Route route, String json) {
+    route.fulfill(new Route.FulfillOptions().setContentType("application/json").setBody(json));
+  }
+
   void screenshot(String name) {
     Path file = SCREENSHOTS.resolve(name + "-" + browserProfile.label() + ".png");
     page.screenshot(new Page.ScreenshotOptions().setPath(file).setFullPage(true));
@@ -210,8 +221,7 @@ final class DashboardBrowser implements AutoCloseable {
 
   /** Takes a picture of the page, in which nothing may be amiss. */
   void checkPage(String name) {
-    screenshot(name);
-    Assertions.assertThat(violations()).as(name).isEmpty();
+    checkAccessibility(name);
     Assertions.assertThat(scrollsHorizontally()).as(name + " is too wide").isFalse();
   }
 

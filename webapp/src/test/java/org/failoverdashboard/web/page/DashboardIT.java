@@ -8,7 +8,9 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.LoadState;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,28 +19,27 @@ import org.junit.jupiter.api.Test;
 @Tag("pages")
 final class DashboardIT extends BrowserFaultTestBase {
   @Test
+  @Tag("smoke")
   void primaryFailureShowsIncidentWithoutReload() {
     dashboardBrowser.signIn("/");
     assertThat(clusterRow("orders")).hasAttribute("data-diagnosis", "HEALTHY");
     page.evaluate("window.sameDocument = true");
-    Page backgroundTab = openBackgroundTab();
     clusterRow("catalog").locator("th a").focus();
 
     LabNode oldPrimary = system.orders().primary().orElseThrow();
-    oldPrimary.server().killHost();
+    Locator banner = page.locator("article.incident[data-key='" + failOver(oldPrimary) + "']");
 
-    assertThat(backgroundTab).hasTitle(Pattern.compile("\\(\\d+\\) Overview.*"));
-    assertThat(banner(oldPrimary)).isVisible();
+    assertThat(banner).isVisible();
+    assertThat(banner).containsText(oldPrimary.name() + " →");
     // Recent incidents of other tests can collapse the banner, which hides its phases.
-    assertThat(banner(oldPrimary).locator(".figures"))
-        .containsText(Pattern.compile("Outage\\s*\\d"));
+    assertThat(banner.locator(".figures")).containsText(Pattern.compile("Outage\\s*\\d"));
     assertThat(clusterRow("orders")).hasAttribute("data-diagnosis", "HEALTHY");
     assertThat(clusterRow("catalog").locator("th a")).isFocused();
     assertThat(page.evaluate("window.sameDocument")).isEqualTo(true);
     clusterRow("catalog").locator("th a").blur();
     dashboardBrowser.screenshot("overview-incident");
 
-    banner(oldPrimary).locator("h2 a").click();
+    banner.locator("h2 a").click();
     assertThat(dashboardBrowser.find("#headline")).containsText(oldPrimary.name() + " →");
     Locator promotedPhase = dashboardBrowser.find("#phases [data-phase='PROMOTED']");
     assertThat(promotedPhase.locator(".elapsed")).hasText(Pattern.compile("[\\d.\u202f]+ m?s"));
@@ -60,14 +61,6 @@ final class DashboardIT extends BrowserFaultTestBase {
     assertThat(dashboardBrowser.find("#found [role=option]:has-text('orders 20')").first())
         .isVisible();
     assertThat(dashboardBrowser.errors()).isEmpty();
-  }
-
-  /** Opens the overview as a background tab, where browsers do not render. */
-  private Page openBackgroundTab() {
-    Page backgroundTab = page.context().newPage();
-    backgroundTab.addInitScript("window.requestAnimationFrame = () => 0");
-    backgroundTab.navigate("/");
-    return backgroundTab;
   }
 
   @Test
@@ -268,25 +261,6 @@ final class DashboardIT extends BrowserFaultTestBase {
   }
 
   @Test
-  void unknownUrlShowsNotFoundWithOverviewLink() {
-    dashboardBrowser.signIn("/").awaitLive();
-
-    for (String path :
-        List.of(
-            "/clusters/nobody",
-            "/clusters/orders/no-tab",
-            "/regions/nowhere",
-            "/incidents/1",
-            "/no-such-page")) {
-      assertThat(page.navigate(path).status()).as(path).isEqualTo(404);
-      assertThat(dashboardBrowser.find("h1")).containsText("There is no");
-      dashboardBrowser.find(".missing a").click();
-      assertThat(clusterRow("orders")).isVisible();
-    }
-    assertThat(dashboardBrowser.errors()).isEmpty();
-  }
-
-  @Test
   void signInRedirectsToRequestedUrl() {
     dashboardBrowser.signIn("/clusters/orders?kiosk");
 
@@ -371,12 +345,15 @@ final class DashboardIT extends BrowserFaultTestBase {
     return page.locator("#nodes-table tr[data-state='" + state + "']");
   }
 
-  private Locator nodeRow(LabNode node) {
-    return page.locator("#nodes-table tr[data-node='" + node.name() + "']");
-  }
-
-  /** The newest one that says this node was lost. */
-  private Locator banner(LabNode lostPrimary) {
-    return page.locator("article.incident:has-text('" + lostPrimary.name() + " →')").first();
+  /** Kills the primary, and returns the ID of the resulting incident after it has ended. */
+  private String failOver(LabNode primary) {
+    List<String> earlierIds = client.get("/api/v1/incidents").path("items").findValuesAsText("id");
+    primary.server().killHost();
+    return Eventually.value(
+        "a new incident",
+        Eventually.TIMEOUT,
+        () ->
+            Optional.of(system.awaitEndedIncident(primary).path("id").asText())
+                .filter(id -> !earlierIds.contains(id)));
   }
 }

@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +42,7 @@ class DisplayFormatTest {
     assertThat(displayFormat.lasting(START, START.plusSeconds(200))).isEqualTo("3 min 20 s");
     assertThat(displayFormat.lasting(START, START.plusSeconds(7_320))).isEqualTo("2 h 2 min");
     assertThat(displayFormat.constant("STREAMING_AGAIN")).isEqualTo("Streaming again");
-    assertThat(displayFormat.constant(IncidentPhase.ORDERED)).isEqualTo("Requested");
+    assertThat(displayFormat.constant(IncidentPhase.REQUESTED)).isEqualTo("Requested");
     assertThat(displayFormat.lasting(START, null)).isEqualTo("–");
   }
 
@@ -127,22 +128,9 @@ class DisplayFormatTest {
 
   private static Incident incident(
       @Nullable String newPrimary, @Nullable Long rpoBytes, @Nullable Boolean lossExcluded) {
-    return new Incident(
-        new UUID(0, 1),
-        "orders",
-        Incident.Kind.FAILOVER,
-        Incident.State.RESOLVED,
-        START,
-        START,
-        "orders-eu",
-        newPrimary,
-        null,
-        rpoBytes,
-        List.of(),
-        lossExcluded,
-        null,
-        null,
-        null);
+    Incident incident = incidentWithoutPromotion(Incident.State.RESOLVED, START);
+    incident = with(incident, Incident::newPrimary, newPrimary);
+    return with(with(incident, Incident::rpoBytes, rpoBytes), Incident::lossExcluded, lossExcluded);
   }
 
   private static LagSvg lagSvg(Point... points) {

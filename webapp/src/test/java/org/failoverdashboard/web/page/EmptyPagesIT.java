@@ -21,8 +21,7 @@ final class EmptyPagesIT extends BrowserTestBase {
 
     assertThat(dashboardBrowser.find("#setup li:visible")).hasCount(4);
     assertThat(dashboardBrowser.find("#map")).isHidden();
-    dashboardBrowser.screenshot("overview-empty");
-    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.checkAccessibility("overview-empty");
     for (String next : List.of("Discover a cluster", "import an inventory", "enter one manually")) {
       dashboardBrowser.open("/").awaitLive();
       dashboardBrowser.find("#setup a:text-is('" + next + "')").click();
@@ -43,11 +42,11 @@ final class EmptyPagesIT extends BrowserTestBase {
 
   /** What the WebSocket says first where nothing is declared. */
   private String emptySnapshot() {
-    JsonNode status = system.dashboard().client().get("/api/v1/status");
+    JsonNode status = client.get("/api/v1/status");
     ObjectNode message = status.deepCopy();
     message.put("type", "snapshot").put("epoch", "empty").put("seq", 1);
     message.put("at", system.time().now().toString());
-    for (String list : List.of("regions", "clusters", "incidents", "events", "observers")) {
+    for (String list : List.of("regions", "clusters", "incidents", "events", "instances")) {
       message.putArray(list);
     }
     return message.toString();

@@ -46,7 +46,7 @@ final class EvacuationPageIT {
     Locator dialog = openActionDialog("evacuate", "new racks " + width);
     assertThat(dialog.locator("tr[data-cluster=shop]")).isVisible();
     assertThat(dialog.locator("tr[data-cluster=alone][data-blocked=true]"))
-        .containsText("no standby to fail over to");
+        .containsText("has no standby");
     dashboardBrowser.checkPage("region-empty-dialog-" + width);
     page.keyboard().press("Enter");
 
@@ -55,7 +55,7 @@ final class EvacuationPageIT {
     assertThat(dashboardBrowser.find("#badges")).containsText("Incomplete");
     assertThat(dashboardBrowser.find("#when")).containsText("new racks " + width);
     assertThat(dashboardBrowser.find("#clusters tr[data-cluster=alone]"))
-        .containsText("no standby to fail over to");
+        .containsText("has no standby");
     Locator shopRow = dashboardBrowser.find("#clusters tr[data-cluster=shop]");
     assertThat(shopRow).hasAttribute("data-state", "MOVED");
     assertThat(shopRow.locator("[data-label='Outage']")).containsText(Pattern.compile("\\d m?s"));
@@ -65,7 +65,7 @@ final class EvacuationPageIT {
     assertThat(dashboardBrowser.find("#move")).containsText("closed");
     assertThat(dashboardBrowser.find("#move"))
         .containsText("Primaries still in this region: alone");
-    assertThat(dashboardBrowser.find("#actions [data-do=try-again]")).isVisible();
+    assertThat(dashboardBrowser.find("#actions [data-do=retry]")).isVisible();
     dashboardBrowser.checkPage("region-closed-" + width);
     openActionDialog("return", "the racks are there");
     page.keyboard().press("Enter");

@@ -52,7 +52,7 @@ final class EveryPageIT {
     PAGES.put("alert-settings", "/settings/alerts");
     PAGES.put("access", "/access");
     PAGES.put("access-keys", "/access/keys");
-    PAGES.put("access-person", "/access/people/new");
+    PAGES.put("access-user", "/access/users/new");
     PAGES.put("account", "/account");
     PAGES.put("audit", "/audit");
     PAGES.put("errors", "/errors");
@@ -79,6 +79,7 @@ final class EveryPageIT {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"LIGHT", "DARK"})
+  @Tag("smoke")
   void everyPageIsAccessibleFitsScreenAndRunsWithoutErrors(BrowserProfile browserProfile) {
     system.dashboard().awaitHealthy();
     try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {

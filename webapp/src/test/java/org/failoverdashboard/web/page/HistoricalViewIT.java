@@ -141,8 +141,7 @@ final class HistoricalViewIT {
     }
     assertThat(comparedCount).isGreaterThan(2);
     assertPlaysByKeyboard(slider);
-    browser().screenshot("incident-player");
-    assertThat(browser().violations()).isEmpty();
+    browser().checkAccessibility("incident-player");
     assertThat(browser().errors()).isEmpty();
   }
 

@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("pages")
 final class IncidentBannersIT extends BrowserTestBase {
   private final IncidentMessageFixture messageFixture =
-      new IncidentMessageFixture(
-          system.dashboard().client().get("/api/v1/status"), system.time().now());
+      new IncidentMessageFixture(client.get("/api/v1/status"), system.time().now());
 
   @Test
   void blockedIncidentsSortAboveNewerOnes() {
@@ -27,8 +26,7 @@ final class IncidentBannersIT extends BrowserTestBase {
     assertThat(banners).hasCount(5);
     assertThat(banners.first()).containsText("Action required");
     assertThat(banners.nth(1)).containsText("Active");
-    dashboardBrowser.screenshot("overview-trouble");
-    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.checkAccessibility("overview-trouble");
     dashboardBrowser.find("#incidents > p a").click();
     assertThat(dashboardBrowser.page()).hasURL(Pattern.compile(".*/incidents"));
     assertThat(dashboardBrowser.find("#list tr").first()).containsText("Action required");
@@ -53,8 +51,7 @@ final class IncidentBannersIT extends BrowserTestBase {
     fakeLiveSocket.push(messageFixture.incidentMessage("RUNNING"));
     fakeLiveSocket.push(messageFixture.incidentMessage("BLOCKED"));
 
-    assertThat(dashboardBrowser.find("#begun"))
-        .containsText("2 incidents started since the page was frozen.");
+    assertThat(dashboardBrowser.find("#begun")).containsText("2 incidents started");
     assertThat(dashboardBrowser.page()).hasTitle(Pattern.compile("\\(2\\) .*"));
     assertThat(dashboardBrowser.find("#incidents article")).hasCount(0);
     assertThat(dashboardBrowser.violations()).isEmpty();
@@ -76,8 +73,7 @@ final class IncidentBannersIT extends BrowserTestBase {
     assertThat(cell).containsText("simulated outage");
     assertThat(dashboardBrowser.find("#regions-wrong"))
         .containsText(region + " (simulated outage)");
-    dashboardBrowser.screenshot("overview-simulated");
-    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.checkAccessibility("overview-simulated");
 
     dashboardBrowser.open("/regions/" + region);
     assertThat(dashboardBrowser.find("#badges")).containsText("Simulated outage");

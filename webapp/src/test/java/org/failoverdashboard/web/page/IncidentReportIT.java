@@ -50,8 +50,7 @@ final class IncidentReportIT extends BrowserFaultTestBase {
     dashboardBrowser.field("owner").fill("bob");
     dashboardBrowser.press("add");
     assertThat(dashboardBrowser.find("li[data-done='false']")).containsText("bob, due 2026-12-24");
-    dashboardBrowser.screenshot("incident-report");
-    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.checkAccessibility("incident-report");
 
     dashboardBrowser.field("how").fill("It lies in the ground");
     dashboardBrowser.press("done");
@@ -82,7 +81,7 @@ final class IncidentReportIT extends BrowserFaultTestBase {
       dashboardBrowser.signIn("/incidents").awaitLive();
       assertThat(dashboardBrowser.find("#list [data-id='" + id + "']"))
           .containsText(Pattern.compile("Review data loss.*Still open.*Failover"));
-      checkPage("incidents-open");
+      dashboardBrowser.checkPageAtAllWidths("incidents-open");
       dashboardBrowser.open("/incidents/" + id + "/report");
       assertThat(dashboardBrowser.find(".facts [data-key=kind]")).hasText("Failover");
       assertThat(dashboardBrowser.find(".facts [data-key=state]"))
@@ -93,14 +92,14 @@ final class IncidentReportIT extends BrowserFaultTestBase {
           .containsText(
               Pattern.compile(
                   "Outage.*without writes.*Cause.*confirmed by.*Lost transactions.*record the review"));
-      checkPage("incident-open");
+      dashboardBrowser.checkPageAtAllWidths("incident-open");
     } finally {
       replication.heal();
     }
     system.awaitCondition("protection", () -> !badges.innerText().contains("Still open"));
     assertThat(oldPrimary.streamsFrom(system.catalog().primary().orElseThrow())).isTrue();
     assertThat(badges).hasText("Review data loss");
-    system.awaitCondition("the loss alert", this::hasLossAlert);
+    system.awaitCondition("the loss alert", () -> isAlertOpen("loss-unreviewed"));
 
     submitLossReview(" ");
     assertThat(dashboardBrowser.find("#loss-review-error")).containsText("note is required");
@@ -113,14 +112,9 @@ final class IncidentReportIT extends BrowserFaultTestBase {
     dashboardBrowser.screenshot("incident-reviewed");
     dashboardBrowser.open("/incidents/" + id + "/report");
     assertThat(dashboardBrowser.find("#loss-review")).containsText(note);
-    assertThat(
-            system
-                .dashboard()
-                .client()
-                .get("/api/v1/audit?actor=admin&object=catalog")
-                .findValuesAsText("reason"))
+    assertThat(client.get("/api/v1/audit?actor=admin&object=catalog").findValuesAsText("reason"))
         .containsOnlyOnce(note);
-    system.awaitCondition("the end of the loss alert", () -> !hasLossAlert());
+    system.awaitCondition("the end of the loss alert", () -> !isAlertOpen("loss-unreviewed"));
   }
 
   private void submitLossReview(String note) {
@@ -128,25 +122,8 @@ final class IncidentReportIT extends BrowserFaultTestBase {
     dashboardBrowser.find("#loss-review-form button").click();
   }
 
-  private boolean hasLossAlert() {
-    return system
-        .dashboard()
-        .client()
-        .get("/api/v1/alerts")
-        .path("open")
-        .findValuesAsText("kind")
-        .contains("loss-unreviewed");
-  }
-
-  private void checkPage(String name) {
-    page.setViewportSize(390, 844);
-    dashboardBrowser.checkPage(name + "-390");
-    page.setViewportSize(1440, 900);
-    dashboardBrowser.checkPage(name + "-1440");
-  }
-
   private void assertRest(String id) {
-    JsonNode report = system.dashboard().client().get("/api/v1/incidents/" + id + "/report");
+    JsonNode report = client.get("/api/v1/incidents/" + id + "/report");
 
     assertThat(report.path("incident").path("id").asText()).isEqualTo(id);
     assertThat(report.path("decisions").findValuesAsText("rule")).contains("primary-dead");
@@ -205,7 +182,7 @@ final class IncidentReportIT extends BrowserFaultTestBase {
   }
 
   private int status(String method, String path, String body) {
-    return system.dashboard().client().send(method, path, body).status();
+    return client.send(method, path, body).status();
   }
 
   private String triggerFailover() {

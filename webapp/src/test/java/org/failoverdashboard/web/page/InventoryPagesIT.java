@@ -147,21 +147,15 @@ final class InventoryPagesIT extends BrowserTestBase {
   void pauseButtonDoesNotResumeAfterConcurrentPause() {
     dashboardBrowser.signIn("/inventory/clusters/catalog");
     assertThat(dashboardBrowser.field("pause")).hasText("Pause automatic actions");
-    postAction("pause");
+    postAction("catalog", "pause");
     try {
       dashboardBrowser.fill("reason", "a new switch");
       dashboardBrowser.press("pause");
 
       assertThat(dashboardBrowser.field("pause")).hasText("Resume automatic actions");
     } finally {
-      postAction("resume");
+      postAction("catalog", "resume");
     }
-  }
-
-  private void postAction(String action) {
-    String path = "/api/v1/clusters/catalog/" + action;
-    var answer = system.dashboard().client().send("POST", path, "{\"reason\": \"a new disk\"}");
-    assertThat(answer.status()).isEqualTo(200);
   }
 
   @Test

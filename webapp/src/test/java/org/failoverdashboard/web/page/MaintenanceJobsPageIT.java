@@ -60,9 +60,7 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
     system.awaitCondition(
         "the setting is pending",
         () ->
-            system
-                .dashboard()
-                .client()
+            client
                 .get("/api/v1/clusters/catalog/versions")
                 .toString()
                 .contains("max_files_per_process"));
@@ -84,8 +82,7 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
   private void submit(String plan, String kind) {
     Locator dialog = page.locator("dialog[open]");
     assertThat(dialog).containsText(plan);
-    dialog.locator("[name=reason]").fill("<b>weekly</b> work");
-    dialog.locator("[type=submit]").click();
+    submitReason(dialog, "<b>weekly</b> work");
     Locator job = page.locator("[data-job=" + kind + "]");
     assertThat(job).containsText("<b>weekly</b> work");
     system.awaitCondition(

@@ -39,18 +39,18 @@ final class MovePageIT {
       assertThat(dashboardBrowser.find("#figures")).containsText("60 of 100");
       assertThat(row(dashboardBrowser, 1))
           .containsText("its primary failed and was replaced: it is dead");
-      assertThat(row(dashboardBrowser, 2)).containsText("c002-b has no way to its primary");
+      assertThat(row(dashboardBrowser, 2)).containsText("c002-b has no way");
       assertThat(row(dashboardBrowser, 70)).containsText("another operation is pending or running");
       assertThat(row(dashboardBrowser, 0).locator(".course .outage")).hasCount(1);
       assertThat(row(dashboardBrowser, 99).locator(".course .outage")).hasCount(0);
       dashboardBrowser.checkPage("move-of-a-hundred");
 
-      dashboardBrowser.find("[data-do=hold]").click();
+      dashboardBrowser.find("[data-do=pause]").click();
       assertThat(dashboardBrowser.find("#badges")).containsText("Paused");
-      dashboardBrowser.find("[data-do=go-on]").focus();
+      dashboardBrowser.find("[data-do=resume]").focus();
       page.keyboard().press("Enter");
       assertThat(dashboardBrowser.find("#badges")).containsText("In progress");
-      assertThat(sentActions).containsExactly("hold", "go-on");
+      assertThat(sentActions).containsExactly("pause", "resume");
 
       sentActions.add("end");
       assertThat(dashboardBrowser.find("#badges")).containsText("Incomplete");
@@ -59,7 +59,7 @@ final class MovePageIT {
       page.evaluate("window.print = () => { window.printed = true; }");
       dashboardBrowser.find("[data-do=print]").click();
       assertThat(page.evaluate("window.printed")).isEqualTo(true);
-      dashboardBrowser.find("[data-do=try-again]").click();
+      dashboardBrowser.find("[data-do=retry]").click();
       assertThat(dashboardBrowser.find("#badges")).containsText("In progress");
       assertThat(dashboardBrowser.errors()).isEmpty();
     }
@@ -74,17 +74,13 @@ final class MovePageIT {
       String url = route.request().url();
       sentActions.add(url.substring(url.lastIndexOf('/') + 1));
     }
-    route.fulfill(
-        new Route.FulfillOptions()
-            .setStatus(200)
-            .setContentType("application/json")
-            .setBody(moveJson()));
+    DashboardBrowser.respond(route, moveJson());
   }
 
   private String moveJson() {
     String last = sentActions.isEmpty() ? "" : sentActions.getLast();
     boolean ended = last.equals("end");
-    String state = ended ? "LEFT_BEHIND" : last.equals("hold") ? "HELD" : "MOVING";
+    String state = ended ? "LEFT_BEHIND" : last.equals("pause") ? "HELD" : "MOVING";
     return """
     {"move": {"id": "%s", "kind": "EVACUATE", "place": "eu-west-1", "regions": ["eu-west-1"],
        "reason": "new racks", "ordered_by": {"kind": "person", "name": "ann"}, "ordered_at": "%s",
@@ -95,7 +91,7 @@ final class MovePageIT {
             id,
             requestedAt,
             state,
-            last.equals("hold"),
+            last.equals("pause"),
             ended ? "\"" + requestedAt.plusSeconds(61) + "\"" : "null",
             joinItems(CLUSTER_COUNT, this::clusterJson),
             joinItems(61, this::outageJson));

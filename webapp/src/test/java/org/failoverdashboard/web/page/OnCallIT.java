@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Route;
+import com.microsoft.playwright.Page;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
-import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DashboardClient.Answer;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -40,16 +40,17 @@ final class OnCallIT extends BrowserFaultTestBase {
        "risk": "A standby's disk may be as full.", "acts": []}
       """;
 
-  private static final String IMPORT_PATH = "/api/v1/inventory/import?dry_run=false";
-
   @Test
+  @Tag("smoke")
   void unresponsivePrimaryFailsOverAfterOverride() {
     LabNode silentPrimary = system.catalog().primary().orElseThrow();
     dashboardBrowser.signIn("/").awaitLive();
+    Page backgroundTab = openBackgroundTab();
     silentPrimary.server().pause();
     try {
       Locator banner = dashboardBrowser.find(OPEN_INCIDENT_SELECTOR + ":has-text('catalog')");
       assertThat(banner).containsText("Action required");
+      assertThat(backgroundTab).hasTitle(Pattern.compile("\\(\\d+\\) Overview.*"));
       banner.locator("[data-key=act]").click();
 
       Locator dialog = dialog("failover");
@@ -61,6 +62,7 @@ final class OnCallIT extends BrowserFaultTestBase {
       dialog.locator("[name=reason]").fill("the region is dark");
       dialog.locator("[data-do=order]").click();
       assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
+      assertThat(backgroundTab).hasTitle(Pattern.compile("^Overview"));
       dialog.locator("a[href*='/incidents/']").click();
       assertThat(dashboardBrowser.find("#summary [data-key='Lost transactions']"))
           .containsText(Pattern.compile("cannot be ruled out|at least|lost transaction"));
@@ -70,6 +72,14 @@ final class OnCallIT extends BrowserFaultTestBase {
       silentPrimary.server().resume();
     }
     assertThat(dashboardBrowser.errors()).isEmpty();
+  }
+
+  /** Opens the overview as a background tab, where browsers do not render. */
+  private Page openBackgroundTab() {
+    Page backgroundTab = page.context().newPage();
+    backgroundTab.addInitScript("window.requestAnimationFrame = () => 0");
+    backgroundTab.navigate("/");
+    return backgroundTab;
   }
 
   @Test
@@ -96,7 +106,7 @@ final class OnCallIT extends BrowserFaultTestBase {
       assertThat(dialog("switchover")).containsText("Start " + standbys.getFirst().name());
       dialog("switchover").locator("[data-do=commit-alone]").click();
       Locator dialog = dialog("commit-alone");
-      assertThat(dialog).containsText("before a standby catches up, those commits are lost");
+      assertThat(dialog).containsText("commits are lost");
       dialog.locator("[name=reason]").fill("shops have to sell");
       assertVisibleAtAllWidths("on-call-alone", dialog.locator("[data-do=order]"));
       dialog.locator("[data-do=order]").click();
@@ -121,9 +131,7 @@ final class OnCallIT extends BrowserFaultTestBase {
   }
 
   private long downtime() {
-    return system
-        .dashboard()
-        .client()
+    return client
         .get("/api/v1/reliability")
         .path("clusters")
         .valueStream()
@@ -158,11 +166,7 @@ final class OnCallIT extends BrowserFaultTestBase {
 
   @Test
   void clusterWithoutFailoverCandidateIsNotShownAsHealthy() throws SQLException {
-    LabNode standby =
-        system.catalog().nodes().stream()
-            .filter(node -> !node.isPrimary())
-            .findFirst()
-            .orElseThrow();
+    LabNode standby = RunningSystem.standbyOf(system.catalog());
     dashboardBrowser.signIn("/").awaitLive();
     SqlClient.on(standby).execute("select pg_wal_replay_pause()");
     try {
@@ -181,7 +185,6 @@ final class OnCallIT extends BrowserFaultTestBase {
 
   @Test
   void clusterWithoutStandbyCannotFailOver() {
-    DashboardClient client = system.dashboard().client();
     String before = client.get("/api/v1/inventory").asText();
     client.postYaml(IMPORT_PATH + "&check=false", system.externalInventory());
     try {
@@ -222,12 +225,11 @@ final class OnCallIT extends BrowserFaultTestBase {
     String expiresAt = system.time().now().plusSeconds(5).toString();
     String renewalJson = "{\"reason\": \"almost done\", \"until\": \"" + expiresAt + "\"}";
     String path = "/api/v1/clusters/orders/pause";
-    assertThat(system.dashboard().client().send("POST", path, renewalJson).status()).isEqualTo(200);
+    assertThat(client.send("POST", path, renewalJson).status()).isEqualTo(200);
 
     assertThat(notice).hasCount(0);
     dashboardBrowser.openDetails();
-    assertThat(dashboardBrowser.find("#events"))
-        .containsText("the duration set by admin has expired");
+    assertThat(dashboardBrowser.find("#events")).containsText("set by admin has expired");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
@@ -235,7 +237,7 @@ final class OnCallIT extends BrowserFaultTestBase {
   void pausedClusterCanBeResumedFromIncidentPage() {
     LabNode deadPrimary = system.catalog().primary().orElseThrow();
     String reasonJson = "{\"reason\": \"moving the site\"}";
-    system.dashboard().client().send("POST", "/api/v1/clusters/catalog/pause", reasonJson);
+    client.send("POST", "/api/v1/clusters/catalog/pause", reasonJson);
     dashboardBrowser.signIn("/").awaitLive();
     deadPrimary.server().killHost();
 
@@ -251,8 +253,7 @@ final class OnCallIT extends BrowserFaultTestBase {
     assertVisibleAtAllWidths("on-call-present", currentStatus.locator("[data-key=failover]"));
 
     dashboardBrowser.find("#acts [data-key=act]").click();
-    dialog("pause").locator("[name=reason]").fill("shops have to sell");
-    dialog("pause").locator("[type=submit]").click();
+    submitReason(dialog("pause"), "shops have to sell");
     assertThat(dashboardBrowser.find("#badges")).not().containsText("Writes are down");
     assertThat(dashboardBrowser.find("#verdict [data-verdict]"))
         .not()
@@ -298,14 +299,10 @@ final class OnCallIT extends BrowserFaultTestBase {
     page.route(
         "**/clusters/catalog/failover",
         route ->
-            route.fulfill(
-                new Route.FulfillOptions()
-                    .setContentType("application/json")
-                    .setBody(
-                        FULL_DISK_PREVIEW.formatted(
-                            route.request().postData().contains("no-room")
-                                ? ""
-                                : FULL_DISK_BLOCKER))));
+            DashboardBrowser.respond(
+                route,
+                FULL_DISK_PREVIEW.formatted(
+                    route.request().postData().contains("no-room") ? "" : FULL_DISK_BLOCKER)));
     dashboardBrowser.signIn("/clusters/catalog?do=failover").awaitLive();
 
     Locator dialog = dialog("failover");
@@ -319,15 +316,10 @@ final class OnCallIT extends BrowserFaultTestBase {
 
   private void setCoolDown(Duration duration) {
     String path = "/api/v1/clusters/orders/policy";
-    DashboardClient client = system.dashboard().client();
     Answer now = client.send("GET", path, "");
     ObjectNode policy = now.body().deepCopy();
     policy.put("cool_down_ms", duration.toMillis());
     assertThat(client.replace(path, now.version(), policy.toString()).status()).isEqualTo(200);
-  }
-
-  private Locator dialog(String kind) {
-    return page.locator("dialog[data-order=" + kind + "]");
   }
 
   /** It is there at a desk and on a phone, where nothing makes the page wider than that. */

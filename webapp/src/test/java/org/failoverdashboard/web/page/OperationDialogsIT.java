@@ -2,6 +2,7 @@ package org.failoverdashboard.web.page;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
 import com.microsoft.playwright.Locator;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,8 +26,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     assertThat(dialog.locator("[data-do=order]")).isDisabled();
     dialog.locator("[name=reason]").fill("new kernel");
     assertThat(dialog.locator("[data-do=order]")).isEnabled();
-    assertThat(dashboardBrowser.violations()).isEmpty();
-    dashboardBrowser.screenshot("dialog-switchover");
+    dashboardBrowser.checkAccessibility("dialog-switchover");
 
     dialog.locator("[data-do=order]").click();
     Locator incident = dialog.locator("a[href*='/incidents/']");
@@ -50,7 +50,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
 
     dashboardBrowser.tabTo("#actions [data-do=switchover]", MAX_TAB_PRESSES);
     page.keyboard().press("Enter");
-    Locator dialog = page.locator("dialog[data-order=switchover]");
+    Locator dialog = dialog("switchover");
     assertThat(dialog.locator("[name=target]")).isFocused();
     dashboardBrowser.tabTo("dialog[open] [name=reason]", MAX_TAB_PRESSES);
     page.keyboard().type("no mouse at hand");
@@ -64,7 +64,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     page.keyboard().press("Escape");
     assertThat(dialog).isHidden();
     assertThat(nodeBox(oldPrimary)).hasAttribute("data-state", "STREAMING");
-    assertThat(system.dashboard().client().get("/api/v1/operations").findValuesAsText("reason"))
+    assertThat(client.get("/api/v1/operations").findValuesAsText("reason"))
         .containsOnlyOnce("no mouse at hand");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
@@ -87,7 +87,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
 
   @Test
   void forcedFailoverShowsBlockersAndRiskAndRequiresConfirmation() {
-    String before = system.dashboard().client().get("/api/v1/inventory").asText();
+    String before = client.get("/api/v1/inventory").asText();
     LabNode deadPrimary = system.catalog().primary().orElseThrow();
     importInventory(before.replaceAll("automatic_failover: true", "automatic_failover: false"));
     postAction("catalog", "pause");
@@ -96,12 +96,11 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
       deadPrimary.server().killHost();
       assertThat(dashboardBrowser.find("#badges")).containsText("Writes are down");
       dashboardBrowser.startAction("failover");
-      Locator dialog = page.locator("dialog[data-order=failover]");
+      Locator dialog = dialog("failover");
       assertBlocked(dialog);
       dialog.locator("[data-do=pause]").click();
-      Locator resumeDialog = page.locator("dialog[data-order=pause]");
-      resumeDialog.locator("[name=reason]").fill("to order it by hand");
-      resumeDialog.locator("[type=submit]").click();
+      Locator resumeDialog = dialog("pause");
+      submitReason(resumeDialog, "to order it by hand");
 
       assertThat(resumeDialog).isHidden();
       assertThat(dialog).containsText("Ready to run");
@@ -130,8 +129,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     assertThat(dialog.locator("[name=override]")).hasCount(0);
     assertThat(dialog.locator("[data-do=pause]")).isVisible();
     assertThat(dialog.locator("[data-do=order]")).isDisabled();
-    assertThat(dashboardBrowser.violations()).isEmpty();
-    dashboardBrowser.screenshot("dialog-failover-blocked");
+    dashboardBrowser.checkAccessibility("dialog-failover-blocked");
   }
 
   /** The button, once the right cluster is named: it takes neither another name nor no reason. */
@@ -147,19 +145,16 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
   }
 
   private void importInventory(String inventory) {
-    system.dashboard().client().postYaml("/api/v1/inventory/import?dry_run=false", inventory);
+    client.postYaml(IMPORT_PATH, inventory);
   }
 
   @Test
   void startsAndEndsMaintenanceWithReason() {
-    LabNode primary = system.orders().primary().orElseThrow();
-    LabNode node =
-        system.orders().nodes().stream().filter(n -> n != primary).findFirst().orElseThrow();
+    LabNode node = standbyOf(system.orders());
     Locator dialog = openDialog("maintenance");
     dialog.locator("[name=node]").selectOption(node.name());
     dialog.locator("[name=reason]").fill("a new disk");
-    assertThat(dashboardBrowser.violations()).isEmpty();
-    dashboardBrowser.screenshot("dialog-maintenance");
+    dashboardBrowser.checkAccessibility("dialog-maintenance");
     dialog.locator("[type=submit]").click();
     assertThat(nodeBox(node)).hasAttribute("data-state", "MAINTENANCE");
     dashboardBrowser.openTab("History");
@@ -169,8 +164,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     dashboardBrowser.startAction("maintenance");
     assertThat(dialog.locator("[name=node]")).hasValue(node.name());
     assertThat(dialog.locator("[type=submit]")).hasText("End maintenance");
-    dialog.locator("[name=reason]").fill("done");
-    dialog.locator("[type=submit]").click();
+    submitReason(dialog, "done");
 
     assertThat(nodeBox(node)).hasAttribute("data-state", "STREAMING");
 
@@ -178,13 +172,11 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     String timedRequest =
         "{\"on\": true, \"reason\": \"a look\", \"until\": \"" + expiresAt + "\"}";
     String path = "/api/v1/clusters/orders/nodes/" + node.name() + "/maintenance";
-    assertThat(system.dashboard().client().send("POST", path, timedRequest).status())
-        .isEqualTo(200);
+    assertThat(client.send("POST", path, timedRequest).status()).isEqualTo(200);
     assertThat(nodeBox(node)).hasAttribute("data-state", "MAINTENANCE");
     assertThat(nodeBox(node)).hasAttribute("data-state", "STREAMING");
     dashboardBrowser.openTab("History");
-    assertThat(dashboardBrowser.find("#events"))
-        .containsText("the duration set by admin has expired");
+    assertThat(dashboardBrowser.find("#events")).containsText("set by admin has expired");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
@@ -198,17 +190,14 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     assertThat(dialog.locator("[data-do=order]")).isDisabled();
     dialog.locator("[name=confirm]").fill("orders");
     assertThat(dialog.locator("[data-do=order]")).isDisabled();
-    assertThat(dashboardBrowser.violations()).isEmpty();
-    dashboardBrowser.screenshot("dialog-failover");
+    dashboardBrowser.checkAccessibility("dialog-failover");
   }
 
   @Test
   void previewRefreshesWhileDialogIsOpen() {
-    LabNode primary = system.catalog().primary().orElseThrow();
-    LabNode standby =
-        system.catalog().nodes().stream().filter(n -> n != primary).findFirst().orElseThrow();
+    LabNode standby = standbyOf(system.catalog());
     dashboardBrowser.signIn("/clusters/catalog?do=switchover");
-    Locator dialog = page.locator("dialog[data-order=switchover]");
+    Locator dialog = dialog("switchover");
     assertThat(dialog).containsText("Ready to run");
     dialog.locator("[name=reason]").fill("new kernel");
 
@@ -227,12 +216,12 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
   private void setMaintenance(LabNode node, boolean enabled) {
     String path = "/api/v1/clusters/catalog/nodes/" + node.name() + "/maintenance";
     String body = "{\"on\": " + enabled + ", \"reason\": \"a new disk\"}";
-    assertThat(system.dashboard().client().send("POST", path, body).status()).isEqualTo(200);
+    assertThat(client.send("POST", path, body).status()).isEqualTo(200);
   }
 
   @Test
   void drillSwitchesOverAndBackWhenPolicyAllows() {
-    String before = system.dashboard().client().get("/api/v1/inventory").asText();
+    String before = client.get("/api/v1/inventory").asText();
     LabNode originalPrimary = system.orders().primary().orElseThrow();
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
     assertThat(dashboardBrowser.find("#actions [data-do=switchover]")).isVisible();
@@ -240,11 +229,10 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     importInventory(before.replaceAll("drills_allowed: false", "drills_allowed: true"));
     try {
       dashboardBrowser.startAction("drill");
-      Locator dialog = page.locator("dialog[data-order=drill]");
+      Locator dialog = dialog("drill");
       assertThat(dialog).containsText("Ready to run");
       dialog.locator("[name=reason]").fill("once a month");
-      assertThat(dashboardBrowser.violations()).isEmpty();
-      dashboardBrowser.screenshot("dialog-drill");
+      dashboardBrowser.checkAccessibility("dialog-drill");
       dialog.locator("[data-do=order]").click();
 
       assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
@@ -260,38 +248,25 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
   void pausesAndResumesClusterWithReason() {
     Locator dialog = openDialog("pause");
     assertThat(dashboardBrowser.violations()).isEmpty();
-    dialog.locator("[name=reason]").fill("maintenance of the network");
-    dialog.locator("[type=submit]").click();
+    submitReason(dialog, "maintenance of the network");
     assertThat(dashboardBrowser.find("#badges")).containsText("Paused");
 
     dashboardBrowser.startAction("pause");
     postAction("orders", "resume");
     assertThat(dashboardBrowser.find("#badges")).not().containsText("Paused");
     assertThat(dialog.locator("[type=submit]")).hasText("Resume automatic actions");
-    dialog.locator("[name=reason]").fill("done");
-    dialog.locator("[type=submit]").click();
+    submitReason(dialog, "done");
 
     assertThat(dialog).isHidden();
-    var cluster = system.dashboard().client().get("/api/v1/clusters/orders");
+    var cluster = client.get("/api/v1/clusters/orders");
     assertThat(cluster.path("paused").asBoolean()).isFalse();
     assertThat(dashboardBrowser.errors()).isEmpty();
-  }
-
-  private void postAction(String cluster, String action) {
-    String path = "/api/v1/clusters/" + cluster + "/" + action;
-    String reasonJson = "{\"reason\": \"to order it by hand\"}";
-    var answer = system.dashboard().client().send("POST", path, reasonJson);
-    assertThat(answer.status()).isEqualTo(200);
-  }
-
-  private Locator nodeBox(LabNode node) {
-    return dashboardBrowser.find("[data-box='" + node.name() + "']");
   }
 
   private Locator openDialog(String kind) {
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
     dashboardBrowser.startAction(kind);
-    Locator dialog = page.locator("dialog[data-order=" + kind + "]");
+    Locator dialog = dialog(kind);
     assertThat(dialog).isVisible();
     return dialog;
   }

@@ -124,8 +124,7 @@ final class PageContentIT extends BrowserFaultTestBase {
   @Test
   void clusterPageShowsTopologyLagPredictionAndPolicy() {
     LabNode primary = system.orders().primary().orElseThrow();
-    LabNode standby =
-        system.orders().nodes().stream().filter(n -> n != primary).findFirst().orElseThrow();
+    LabNode standby = standbyOf(system.orders());
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
 
     assertThat(nodeBox(primary)).containsText(Pattern.compile("primary · timeline \\d+"));
@@ -169,7 +168,7 @@ final class PageContentIT extends BrowserFaultTestBase {
 
     long before =
         system.await(
-            "what history tells",
+            "the legend to show historical data",
             () -> legendAgeSeconds(plot, openedAt, 0.01).filter(seconds -> seconds > 3));
     system.await(
         "what came since",
@@ -227,12 +226,11 @@ final class PageContentIT extends BrowserFaultTestBase {
           .not()
           .containsText("orders");
     }
-    JsonNode fleetReadiness = system.dashboard().client().get("/api/v1/readiness");
+    JsonNode fleetReadiness = client.get("/api/v1/readiness");
     assertThat(fleetReadiness.path("sentence").asText())
         .matches("[12] of 2 clusters are ready for failover; \\d needs? attention");
     assertThat(fleetReadiness.path("items").findValuesAsText("cluster")).contains("orders");
-    JsonNode clusterReadiness =
-        system.dashboard().client().get("/api/v1/clusters/orders/readiness");
+    JsonNode clusterReadiness = client.get("/api/v1/clusters/orders/readiness");
     assertThat(clusterReadiness.path("ready").asBoolean()).isTrue();
     assertThat(clusterReadiness.path("findings"))
         .allSatisfy(finding -> assertThat(finding.path("consequence").asText()).isNotEmpty());
@@ -244,14 +242,14 @@ final class PageContentIT extends BrowserFaultTestBase {
     try (DashboardBrowser other = new DashboardBrowser(system, BrowserProfile.DARK)) {
       other.signIn("/clusters/catalog").awaitLive();
       dashboardBrowser.selectInUserMenu("freeze");
-      postAction("pause");
+      postAction("catalog", "pause");
       assertThat(other.find("#badges")).containsText("Paused");
       assertThat(dashboardBrowser.find("#badges")).not().containsText("Paused");
 
       dashboardBrowser.selectInUserMenu("freeze");
       assertThat(dashboardBrowser.find("#badges")).containsText("Paused");
     } finally {
-      postAction("resume");
+      postAction("catalog", "resume");
     }
     assertThat(dashboardBrowser.find("#badges")).not().containsText("Paused");
   }
@@ -285,13 +283,6 @@ final class PageContentIT extends BrowserFaultTestBase {
     assertThat(dashboardBrowser.find(".bar button:visible")).hasCount(0);
   }
 
-  private void postAction(String action) {
-    String reasonJson = "{\"reason\": \"to see who notices\"}";
-    var answer =
-        system.dashboard().client().send("POST", "/api/v1/clusters/catalog/" + action, reasonJson);
-    assertThat(answer.status()).isEqualTo(200);
-  }
-
   private static String formatTime(Instant timestamp, ZoneId zone) {
     return CLOCK_FORMAT.format(timestamp.atZone(zone));
   }
@@ -306,13 +297,5 @@ final class PageContentIT extends BrowserFaultTestBase {
 
   private int countPixels(String color) {
     return (Integer) page.evaluate(COUNT_PIXELS_SCRIPT, color);
-  }
-
-  private Locator nodeBox(LabNode node) {
-    return dashboardBrowser.find("[data-box='" + node.name() + "']");
-  }
-
-  private Locator nodeRow(LabNode node) {
-    return dashboardBrowser.find("#nodes-table tr[data-node='" + node.name() + "']");
   }
 }

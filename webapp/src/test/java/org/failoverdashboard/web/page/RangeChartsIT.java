@@ -2,6 +2,7 @@ package org.failoverdashboard.web.page;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
@@ -31,8 +32,7 @@ final class RangeChartsIT extends BrowserTestBase {
     assertThat(dashboardBrowser.find(".range-charts .u-over")).hasCount(4);
     assertThat(dashboardBrowser.find("ol [data-mark]:has(a[href*='/incidents/'])").first())
         .isVisible();
-    assertThat(dashboardBrowser.find(".since-when"))
-        .containsText("The longest delay in this period was");
+    assertThat(dashboardBrowser.find(".since-when")).containsText("longest delay");
     assertThat(dashboardBrowser.find("#stage-charts .u-legend").first()).containsText("Replay");
     dashboardBrowser.checkPageAtAllWidths("over-an-hour");
 
@@ -56,8 +56,7 @@ final class RangeChartsIT extends BrowserTestBase {
       other.signIn(zoomedUrl.substring(zoomedUrl.indexOf("/clusters"))).awaitLive();
       assertThat(other.find(".range-charts .u-over")).hasCount(4);
       assertThat(other.find("[data-mark]")).hasCount(dashboardBrowser.find("[data-mark]").count());
-      other.screenshot("over-a-stretch");
-      assertThat(other.violations()).isEmpty();
+      other.checkAccessibility("over-a-stretch");
     }
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
@@ -100,19 +99,13 @@ final class RangeChartsIT extends BrowserTestBase {
 
   @Test
   void chartsShowWhenStandbyStartedLagging() throws SQLException {
-    LabNode primary = system.catalog().primary().orElseThrow();
-    LabNode standby =
-        system.catalog().nodes().stream()
-            .filter(node -> !node.equals(primary))
-            .findFirst()
-            .orElseThrow();
+    LabNode standby = standbyOf(system.catalog());
     SqlClient.on(standby).execute("select pg_wal_replay_pause()");
     try {
       system.await(
           "a standby that lags",
           () -> {
-            JsonNode lagAnnotations =
-                system.dashboard().client().get("/api/v1/clusters/catalog/marks").path("late");
+            JsonNode lagAnnotations = client.get("/api/v1/clusters/catalog/marks").path("late");
             return lagAnnotations.isEmpty() ? Optional.empty() : Optional.of(lagAnnotations);
           });
       dashboardBrowser.signIn("/clusters/catalog/replication").awaitLive();

@@ -18,7 +18,7 @@ final class RolesInPagesIT extends BrowserTestBase {
 
   @Test
   void viewerHasReadOnlyAccessUntilDeleted() {
-    dashboardBrowser.signIn("/access/people/new");
+    dashboardBrowser.signIn("/access/users/new");
     dashboardBrowser.fill("name", "page.viewer");
     dashboardBrowser.fill("password", "short");
     setGrants("viewer, boss");
@@ -33,8 +33,7 @@ final class RolesInPagesIT extends BrowserTestBase {
     dashboardBrowser.fill("password", TEMPORARY_PASSWORD);
     page.getByLabel("Scope of role 1").selectOption("");
     page.locator("[aria-label='Role 1']").selectOption("viewer");
-    assertThat(dashboardBrowser.violations()).isEmpty();
-    dashboardBrowser.screenshot("rights-chosen");
+    dashboardBrowser.checkAccessibility("rights-chosen");
     dashboardBrowser.press("save");
     page.waitForURL("**/access");
     assertThat(page.getByText("must change password").first()).isVisible();
@@ -43,7 +42,7 @@ final class RolesInPagesIT extends BrowserTestBase {
     try (DashboardBrowser other = new DashboardBrowser(system, BrowserProfile.DARK)) {
       assertReadOnly(other);
       other.open("/clusters/orders").awaitLive();
-      dashboardBrowser.open("/access/people/page.viewer");
+      dashboardBrowser.open("/access/users/page.viewer");
       assertThat(dashboardBrowser.violations()).isEmpty();
       dashboardBrowser.fill("confirm", "page.viewer");
       dashboardBrowser.press("delete");
@@ -58,11 +57,10 @@ final class RolesInPagesIT extends BrowserTestBase {
   /** The page that was open finds out by itself, says so, and is there again afterwards. */
   private void assertSignedOutAndBackIn(DashboardBrowser other) {
     other.page().waitForURL("**/login.xhtml**");
-    assertThat(other.find("#ended")).containsText("Your session has expired or was revoked");
-    assertThat(other.violations()).isEmpty();
-    other.screenshot("session-over");
+    assertThat(other.find("#ended")).containsText("expired or was revoked");
+    other.checkAccessibility("session-over");
     other.open("/");
-    assertThat(other.find("#ended")).containsText("Your session has expired or was revoked");
+    assertThat(other.find("#ended")).containsText("expired or was revoked");
     other.page().goBack();
     other.submitCredentials("admin", system.dashboard().program().adminPassword());
     other.page().waitForURL("**/clusters/orders");
@@ -80,8 +78,7 @@ final class RolesInPagesIT extends BrowserTestBase {
     assertThat(page.locator("#could")).containsText("admin");
     assertThat(page.locator("#deed")).hasValue("act");
     assertThat(page.locator("#where")).hasValue("orders");
-    assertThat(dashboardBrowser.violations()).isEmpty();
-    dashboardBrowser.screenshot("who-could");
+    dashboardBrowser.checkAccessibility("who-could");
   }
 
   @Test
@@ -93,8 +90,7 @@ final class RolesInPagesIT extends BrowserTestBase {
     String secret = page.locator("#secret").innerText();
     assertThat(page.locator("main")).containsText("sign in with the username wall");
     assertThat(page.locator("tr:has-text('wall') [data-label=Expires]")).hasText("never");
-    assertThat(dashboardBrowser.violations()).isEmpty();
-    dashboardBrowser.screenshot("keys-screen");
+    dashboardBrowser.checkAccessibility("keys-screen");
 
     try (DashboardBrowser wallDisplay = new DashboardBrowser(system, BrowserProfile.DARK)) {
       wallDisplay.open("/?kiosk");

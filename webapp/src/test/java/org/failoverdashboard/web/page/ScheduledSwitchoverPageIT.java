@@ -10,7 +10,6 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.LabNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,9 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests scheduling, canceling and running a scheduled switchover. */
 @Tag("forms")
 final class ScheduledSwitchoverPageIT extends BrowserTestBase {
-  private static final String SCHEDULES_PATH = "/api/v1/clusters/catalog/appointments";
-
-  private final DashboardClient client = system.dashboard().client();
+  private static final String SCHEDULES_PATH = "/api/v1/clusters/catalog/scheduled-switchovers";
 
   @BeforeEach
   void awaitHealthy() {
@@ -31,14 +28,14 @@ final class ScheduledSwitchoverPageIT extends BrowserTestBase {
   @Override
   void tidyUp() {
     client
-        .get("/api/v1/appointments")
+        .get("/api/v1/scheduled-switchovers")
         .path("items")
         .valueStream()
         .filter(schedule -> schedule.path("state").asText().equals("TO_COME"))
         .forEach(schedule ->
             client.send(
                 "POST",
-                SCHEDULES_PATH + "/" + schedule.path("id").asText() + "/call-off",
+                SCHEDULES_PATH + "/" + schedule.path("id").asText() + "/cancel",
                 "{\"reason\": \"the test is over\"}"));
     system.dashboard().awaitHealthy();
   }
@@ -47,10 +44,9 @@ final class ScheduledSwitchoverPageIT extends BrowserTestBase {
   void scheduledSwitchoverAppearsOnOverviewAndCanBeCanceled() {
     dashboardBrowser.signIn("/clusters/catalog").awaitLive();
     dashboardBrowser.startAction("set");
-    Locator dialog = page.locator("dialog[data-order=set]");
+    Locator dialog = dialog("set");
     dialog.locator("[name=at]").fill("2020-01-01T00:00");
-    dialog.locator("[name=reason]").fill("a new kernel");
-    dialog.locator("[type=submit]").click();
+    submitReason(dialog, "a new kernel");
     assertThat(dialog).containsText("Choose a time in the future.");
     dashboardBrowser.checkPageAtAllWidths("switchover-set-dialog");
     dialog.locator("[name=at]").fill(LocalDate.now(ZoneOffset.UTC).plusDays(3) + "T03:04");
@@ -67,8 +63,7 @@ final class ScheduledSwitchoverPageIT extends BrowserTestBase {
         .isEqualTo(409);
 
     scheduleNotice.locator("[data-do=call-off]").click();
-    page.locator("dialog[data-order=call-off] [name=reason]").fill("no kernel yet");
-    page.locator("dialog[data-order=call-off] [type=submit]").click();
+    submitReason(page.locator("dialog[data-order=call-off]"), "no kernel yet");
     assertThat(scheduleNotice).hasCount(0);
     dashboardBrowser.open("/clusters/catalog").awaitLive();
     assertThat(scheduleNotice).containsText("Canceled by admin: no kernel yet");
@@ -101,7 +96,7 @@ final class ScheduledSwitchoverPageIT extends BrowserTestBase {
     assertThat(finished.path("state").asText()).as(finished.toString()).isEqualTo("COMPLETED");
 
     assertThat(finished.path("new_primary").asText()).isNotEqualTo(before.name());
-    assertThat(client.send("POST", path + "/call-off", "{\"reason\": \"late\"}").status())
+    assertThat(client.send("POST", path + "/cancel", "{\"reason\": \"late\"}").status())
         .isEqualTo(409);
   }
 

@@ -6,22 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.sql.Connection;
 import java.util.Map;
-import java.util.Objects;
-import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes real servers, and follows the result to the page, the CLI and the alerts. */
 @Tag("forms")
-final class SettingsAndSafeguardsIT {
-  private final RunningSystem system = RunningSystem.get();
-  private final DashboardServer server = system.dashboard().program();
-  private final DashboardClient client = system.dashboard().client();
-  private final SqlClient control =
-      SqlClient.on(Objects.requireNonNull(server.database()), "failover");
+final class SettingsAndSafeguardsIT extends BrowserTestBase {
+  private final SqlClient control = Programs.controlDatabase(system.dashboard().program());
 
   @Test
   void differencesAreShownWithoutSecrets() throws Exception {
@@ -39,7 +33,7 @@ final class SettingsAndSafeguardsIT {
             "push s3cret",
             "log_line_prefix",
             "<b>%m</b>");
-    try (DashboardBrowser browser = new DashboardBrowser(system, BrowserProfile.LIGHT)) {
+    try {
       changes.forEach((name, value) ->
           standby.execute(
               "alter system set %s = '%s'".formatted(name, value), "select pg_reload_conf()"));
@@ -50,11 +44,12 @@ final class SettingsAndSafeguardsIT {
       assertThat(system.runCli("readiness orders"))
           .contains("settings-differ on", "(hidden)")
           .containsPattern("timezone .* Asia/Tokyo .* queries would behave");
-      browser.signIn("/clusters/orders").awaitLive();
-      browser.openTab("Readiness");
-      assertThat(browser.find("[data-parameter=timezone]")).containsText("Matters");
-      assertThat(browser.find("[data-parameter=log_line_prefix]")).containsText("<b>%m</b>");
-      browser.screenshot("setting-differences");
+      dashboardBrowser.signIn("/clusters/orders").awaitLive();
+      dashboardBrowser.openTab("Readiness");
+      assertThat(dashboardBrowser.find("[data-parameter=timezone]")).containsText("Matters");
+      assertThat(dashboardBrowser.find("[data-parameter=log_line_prefix]"))
+          .containsText("<b>%m</b>");
+      dashboardBrowser.screenshot("setting-differences");
     } finally {
       changes
           .keySet()
@@ -70,17 +65,17 @@ final class SettingsAndSafeguardsIT {
   void stoppedArchivingAlertsUntilAccepted() throws Exception {
     control.execute(
         "insert into safeguard select id, 'ARCHIVING' from cluster where name = 'orders'");
-    try (DashboardBrowser browser = new DashboardBrowser(system, BrowserProfile.LIGHT)) {
-      browser.signIn("/clusters/orders").awaitLive();
-      system.awaitCondition("the alert opens", () -> isOpen("archiving-stopped"));
-      assertThat(browser.find("main")).containsText("archive_mode is off");
-      browser.screenshot("archiving-stopped");
+    try {
+      dashboardBrowser.signIn("/clusters/orders").awaitLive();
+      system.awaitCondition("the alert opens", () -> isAlertOpen("archiving-stopped"));
+      assertThat(dashboardBrowser.find("main")).containsText("archive_mode is off");
+      dashboardBrowser.screenshot("archiving-stopped");
 
-      browser.find("[data-do=accept-no-archiving]:visible").first().click();
-      browser.find("#accept-no-archiving-reason").fill("backups use snapshots");
-      browser.find("dialog[open] [type=submit]").click();
+      dashboardBrowser.find("[data-do=accept-no-archiving]:visible").first().click();
+      dashboardBrowser.find("#accept-no-archiving-reason").fill("backups use snapshots");
+      dashboardBrowser.find("dialog[open] [type=submit]").click();
 
-      system.awaitCondition("the alert ends", () -> !isOpen("archiving-stopped"));
+      system.awaitCondition("the alert ends", () -> !isAlertOpen("archiving-stopped"));
       assertThat(system.runCli("accept-no-archiving orders --reason again"))
           .contains("nothing to accept");
     } finally {
@@ -101,18 +96,14 @@ final class SettingsAndSafeguardsIT {
       superuser.setClientInfo("ApplicationName", "Patroni");
       system.awaitCondition(
           "the alert opens",
-          () -> readiness().path("watched_only").asBoolean() && isOpen("protection-lost"));
+          () -> readiness().path("watched_only").asBoolean() && isAlertOpen("protection-lost"));
     }
     system.awaitCondition(
         "the alert ends",
-        () -> !readiness().path("watched_only").asBoolean() && !isOpen("protection-lost"));
+        () -> !readiness().path("watched_only").asBoolean() && !isAlertOpen("protection-lost"));
   }
 
   private JsonNode readiness() {
     return client.get("/api/v1/clusters/orders/readiness?now=true");
-  }
-
-  private boolean isOpen(String kind) {
-    return client.get("/api/v1/alerts").path("open").findValuesAsText("kind").contains(kind);
   }
 }

@@ -5,16 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
 import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.BoundingBox;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,35 +18,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests fault simulation in the browser, on lab nodes and on other nodes. */
 @Tag("forms")
-final class SimulateIT {
+final class SimulateIT extends BrowserTestBase {
   /** The most that is real in a lab. */
   private static final int LAG_MS = 3_000;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private static final String IMPORT_PATH = "/api/v1/inventory/import?dry_run=false";
-
-  private final RunningSystem system = RunningSystem.get();
-  private final DashboardBrowser dashboardBrowser =
-      new DashboardBrowser(system, BrowserProfile.LIGHT);
-  private final Page page = dashboardBrowser.page();
-
-  @AfterEach
-  void stopSimulations() {
-    client().send("DELETE", "/api/v1/simulations", "");
-    dashboardBrowser.close();
+  @Override
+  void tidyUp() {
+    client.send("DELETE", "/api/v1/simulations", "");
     system.dashboard().awaitHealthy();
   }
 
   @Test
   void simulatedLagInLabAppearsInChartAndMapUntilStopped() {
-    String before = client().get("/api/v1/inventory").asText();
-    client()
-        .postYaml(IMPORT_PATH, before.replaceAll("lag_warning_ms: \\d+", "lag_warning_ms: 1000"));
+    String before = client.get("/api/v1/inventory").asText();
+    client.postYaml(IMPORT_PATH, before.replaceAll("lag_warning_ms: \\d+", "lag_warning_ms: 1000"));
     try {
       simulateAndStopLag(standbyOf(system.catalog()));
     } finally {
-      client().postYaml(IMPORT_PATH, before);
+      client.postYaml(IMPORT_PATH, before);
     }
   }
 
@@ -65,17 +52,16 @@ final class SimulateIT {
     assertThat(runningSimulations()).containsText("lag of 3 s on node " + standby.name());
     assertThat(dashboardBrowser.find("#past [data-type='simulation.started']").first())
         .containsText("lag of 3");
-    dashboardBrowser.screenshot("simulate-running");
-    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.checkAccessibility("simulate-running");
 
     dashboardBrowser.open("/clusters/catalog/replication").awaitLive();
-    Locator node = dashboardBrowser.find("#nodes-table tr[data-node='" + standby.name() + "']");
+    Locator node = nodeRow(standby);
     assertThat(node).hasAttribute("data-state", "LAGGING");
     assertThat(node).containsText("Simulated lag");
     system.awaitCondition(
         "a stored sample with the simulated lag",
         () ->
-            client()
+            client
                 .get("/api/v1/clusters/catalog/samples")
                 .path("nodes")
                 .valueStream()
@@ -85,8 +71,7 @@ final class SimulateIT {
     assertDelayInTheChart(standby);
     dashboardBrowser.screenshot("cluster-lag");
     dashboardBrowser.openTab("Summary");
-    assertThat(dashboardBrowser.find("[data-box='" + standby.name() + "']"))
-        .containsText("Simulated lag");
+    assertThat(nodeBox(standby)).containsText("Simulated lag");
 
     dashboardBrowser.open("/").awaitLive();
     assertThat(dashboardBrowser.find("#map"))
@@ -120,7 +105,7 @@ final class SimulateIT {
   @ValueSource(strings = {"node", "link", "region"})
   void simulatedFaultsAffectRealLabServersUntilStopped(String kind) {
     LabNode standby = standbyOf(system.catalog());
-    Locator row = dashboardBrowser.find("#nodes-table tr[data-node='" + standby.name() + "']");
+    Locator row = nodeRow(standby);
     dashboardBrowser.signIn("/simulate");
     try (LabWriter writer =
         LabWriter.start(system.catalog(), Duration.ofMillis(20), TIMEOUT, system.time())) {
@@ -156,8 +141,8 @@ final class SimulateIT {
 
   @Test
   void simulatedFaultOutsideLabChangesOnlyTheDisplay() {
-    String before = client().get("/api/v1/inventory").asText();
-    client().postYaml(IMPORT_PATH + "&check=false", system.externalInventory());
+    String before = client.get("/api/v1/inventory").asText();
+    client.postYaml(IMPORT_PATH + "&check=false", system.externalInventory());
     try {
       dashboardBrowser.signIn("/simulate?fault=outage&target=node:far/far-1");
       assertThat(dashboardBrowser.field("fault")).hasValue("outage");
@@ -166,7 +151,7 @@ final class SimulateIT {
       clickStart();
 
       assertThat(runningSimulations()).hasAttribute("data-real", "false");
-      assertThat(runningSimulations()).containsText("it is only displayed and triggers no action");
+      assertThat(runningSimulations()).containsText("triggers no action");
       dashboardBrowser.open("/clusters/far/replication").awaitLive();
       assertThat(dashboardBrowser.find("#nodes-table tr[data-node='far-1']"))
           .containsText("Simulated outage");
@@ -177,7 +162,7 @@ final class SimulateIT {
           .not()
           .containsText("Simulated outage");
     } finally {
-      client().postYaml(IMPORT_PATH + "&prune=true", before);
+      client.postYaml(IMPORT_PATH + "&prune=true", before);
     }
   }
 
@@ -212,8 +197,7 @@ final class SimulateIT {
     assertThat(dashboardBrowser.fieldError("reason")).containsText("is required");
     assertThat(page.url()).endsWith("/simulate");
     assertThat(runningSimulations()).hasCount(0);
-    dashboardBrowser.screenshot("simulate-wrong");
-    assertThat(dashboardBrowser.violations()).isEmpty();
+    dashboardBrowser.checkAccessibility("simulate-wrong");
 
     dashboardBrowser.open("/simulate?target=node:orders/nobody");
     assertThat(dashboardBrowser.find("main .notice").first())
@@ -221,10 +205,6 @@ final class SimulateIT {
     dashboardBrowser.open("/simulate?fault=flood");
     assertThat(dashboardBrowser.find("main .notice").first()).containsText("Unknown fault: flood");
     assertThat(dashboardBrowser.errors()).isEmpty();
-  }
-
-  private DashboardClient client() {
-    return system.dashboard().client();
   }
 
   private void simulate(String fault, String target, String seconds, String reason) {

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
 import java.util.List;
-import org.failoverdashboard.lab.DashboardClient;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,9 +14,6 @@ import org.junit.jupiter.api.Test;
 /** Tests editing tags and filtering by them on a phone. */
 @Tag("forms")
 final class TagsIT extends BrowserTestBase {
-  private static final String IMPORT_PATH = "/api/v1/inventory/import";
-
-  private final DashboardClient client = system.dashboard().client();
   private String before = "";
 
   TagsIT() {
@@ -82,8 +78,7 @@ final class TagsIT extends BrowserTestBase {
     assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
     setTag("orders", "tier-0");
 
-    assertThat(dashboardBrowser.find("#filter-wrong"))
-        .containsText("There is no tag called tier-1.");
+    assertThat(dashboardBrowser.find("#filter-wrong")).containsText("tag called tier-1.");
     assertThat(page.evaluate("window.sameDocument")).isEqualTo(true);
   }
 

@@ -2,13 +2,13 @@ package org.failoverdashboard.web.problem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
@@ -134,13 +134,7 @@ class ProblemFactoryTest {
   }
 
   private static JsonProcessingException parseError(String yaml) {
-    try {
-      YAML.readValue(yaml, InventoryForm.class);
-      throw new AssertionError("was read: " + yaml);
-    } catch (JsonProcessingException failure) {
-      return failure;
-    } catch (IOException other) {
-      throw new AssertionError(other);
-    }
+    return catchThrowableOfType(
+        JsonProcessingException.class, () -> YAML.readValue(yaml, InventoryForm.class));
   }
 }

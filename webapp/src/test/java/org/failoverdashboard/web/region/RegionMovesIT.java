@@ -54,7 +54,7 @@ final class RegionMovesIT {
       // On a busy machine a server may answer late, and be blamed for it.
       Eventually.holds(
           "all others to do well", () -> blockers(preview()).keySet().equals(Set.of("alone")));
-      assertThat(blockers(preview()).get("alone")).contains("no standby to fail over to");
+      assertThat(blockers(preview()).get("alone")).contains("has no standby");
 
       JsonNode evacuation = awaitEnd(requestMove("evacuate", "new racks"), Set.of("alone"));
 
@@ -145,11 +145,11 @@ final class RegionMovesIT {
   void primaryThatFailsOverBeforeItsSwitchoverCountsAsMoved() {
     Eventually.holds("all to do well", () -> blockers(preview()).keySet().equals(Set.of("alone")));
     String id = requestMove("evacuate", "new racks").body().path("move").path("id").asText();
-    assertThat(postMoveAction(id, "hold").status()).isEqualTo(200);
+    assertThat(postMoveAction(id, "pause").status()).isEqualTo(200);
     assertThat(states(regions.move(id))).containsEntry("stock", "WAITING");
     homeNode(cluster("stock")).server().killHost();
 
-    JsonNode finishedMove = awaitEnd(postMoveAction(id, "go-on"), Set.of("alone"));
+    JsonNode finishedMove = awaitEnd(postMoveAction(id, "resume"), Set.of("alone"));
 
     assertThat(states(finishedMove))
         .as(finishedMove.toPrettyString())
@@ -205,7 +205,7 @@ final class RegionMovesIT {
       String id = response.body().path("move").path("id").asText();
       // The others go first, each when the last one's old primary was copied.
       Eventually.holds(
-          "its writers to be taken away",
+          "its primary to be quiesced",
           Regions.TIMEOUT,
           () -> isQuiesced(regions.move(id), "stock"));
       target.server().killHost();
@@ -273,7 +273,7 @@ final class RegionMovesIT {
   }
 
   private Answer retry(String id) {
-    return postMoveAction(id, "try-again");
+    return postMoveAction(id, "retry");
   }
 
   private Answer postMoveAction(String id, String action) {

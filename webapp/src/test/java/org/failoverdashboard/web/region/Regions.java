@@ -5,10 +5,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.fixtures.Eventually;
-import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DashboardClient.Answer;
 import org.failoverdashboard.lab.LabCluster;
@@ -31,27 +29,11 @@ public final class Regions {
   /** An old primary is copied before its cluster comes home, and the machine may be busy. */
   public static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-  private final Path directory;
   private final LabDashboard dashboard;
 
-  private Regions(Path directory, LabDashboard dashboard, Time time) {
-    this.directory = directory;
-    this.dashboard = dashboard;
-  }
-
-  /** Holds the one there is; initialised when the first test asks. */
-  private static final class Holder {
-    private static final Regions REGIONS = start(new SystemTime());
-  }
-
-  public static Regions get() {
-    return Holder.REGIONS;
-  }
-
-  private static Regions start(Time time) {
-    Path directory = TempDirectories.passable("failover-regions");
-    LabDashboard.Options options =
-        Programs.labOptions(directory, Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000"));
+  private Regions() {
+    Deployment deployment = Deployment.temporary(Programs.REPOSITORY);
+    Path directory = deployment.directory();
     List<LabSpec> specs =
         List.of(
             LabSpec.asynchronous("alone", directory.resolve("alone"), HOME_REGION),
@@ -60,11 +42,18 @@ public final class Regions {
             LabSpec.asynchronous("search", directory.resolve("search"), HOME_REGION, NEAR_REGION),
             LabSpec.asynchronous("shop", directory.resolve("shop"), HOME_REGION, FAR_REGION),
             LabSpec.asynchronous("stock", directory.resolve("stock"), HOME_REGION, FAR_REGION));
-    Regions regions =
-        new Regions(
-            directory, LabDashboard.start(options, specs, Programs::withoutCoolDown, time), time);
-    Runtime.getRuntime().addShutdownHook(new Thread(regions::shutDown));
-    return regions;
+    dashboard =
+        deployment.startLab(
+            Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000"), specs, Programs::withoutCoolDown);
+  }
+
+  /** Holds the one there is; initialised when the first test asks. */
+  private static final class Holder {
+    private static final Regions REGIONS = new Regions();
+  }
+
+  public static Regions get() {
+    return Holder.REGIONS;
   }
 
   public LabDashboard dashboard() {
@@ -99,7 +88,7 @@ public final class Regions {
     }
     String next = "{\"reason\": \"the next test\"}";
     Eventually.holds(
-        "nobody to leave any more",
+        "the evacuation to end",
         TIMEOUT,
         () -> !requestMove("return", next).body().path("detail").asText().contains("are leaving"));
     // The lab queries its servers as a superuser, which would block the failback's switchovers.
@@ -117,10 +106,5 @@ public final class Regions {
           cluster.name() + " at home", TIMEOUT, () -> primaryRegion(cluster).equals(HOME_REGION));
     }
     dashboard.awaitHealthy();
-  }
-
-  private void shutDown() {
-    dashboard.close();
-    TempDirectories.delete(directory);
   }
 }

@@ -26,7 +26,7 @@ final class OpenApiCompatibilityTest {
   @ParameterizedTest
   @EnumSource
   void keepsReleasedPathsParametersFieldsAndSchemaNames(ReleaseFixture release) throws IOException {
-    JsonNode previousSpec = release.json("openapi.json");
+    JsonNode previousSpec = release.promisedApi();
 
     assertThat(OpenApiDiff.breakingChanges(previousSpec, current)).isEmpty();
     assertThat(previousSpec.at("/components/schemas").fieldNames())
@@ -36,11 +36,12 @@ final class OpenApiCompatibilityTest {
   }
 
   /** Numbered schema names such as {@code Kind1} are stable since the second release. */
-  @Test
-  void keepsTheNamesThatClientGeneratorsUse() throws IOException {
+  @ParameterizedTest
+  @EnumSource(names = {"SECOND", "SIXTH"})
+  void keepsTheNamesThatClientGeneratorsUse(ReleaseFixture release) throws IOException {
     Set<String> names = names(current);
 
-    assertThat(names(ReleaseFixture.SECOND.json("openapi.json")))
+    assertThat(names(release.promisedApi()))
         .isNotEmpty()
         .filteredOn(name -> !names.contains(name))
         .isEmpty();
@@ -51,16 +52,6 @@ final class OpenApiCompatibilityTest {
     assertThat(current.findValuesAsText("$ref"))
         .isNotEmpty()
         .allMatch(reference -> current.at(reference.substring(1)).isObject());
-  }
-
-  @Test
-  void deprecatesOnlyTheOriginalNameOfAnAliasedPath() {
-    JsonNode originalOperation = current.path("paths").path("/api/v1/people").path("post");
-    JsonNode standardOperation = current.path("paths").path("/api/v1/users").path("post");
-
-    assertThat(originalOperation.path("deprecated").asBoolean()).isTrue();
-    assertThat(standardOperation.has("deprecated")).isFalse();
-    assertThat(standardOperation.path("responses")).isEqualTo(originalOperation.path("responses"));
   }
 
   @Test

@@ -29,4 +29,13 @@ public enum ReleaseFixture {
   JsonNode json(String name) throws IOException {
     return new JsonMapper().readTree(file(name).toFile());
   }
+
+  /** Returns the OpenAPI document without the paths that release 0.3.0 marks as deprecated. */
+  JsonNode promisedApi() throws IOException {
+    JsonNode document = json("openapi.json");
+    SIXTH.json("openapi.json").path("paths").properties().stream()
+        .filter(path -> path.getValue().valueStream().anyMatch(it -> it.has("deprecated")))
+        .forEach(path -> document.withObjectProperty("paths").remove(path.getKey()));
+    return document;
+  }
 }

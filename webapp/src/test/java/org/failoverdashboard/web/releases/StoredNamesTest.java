@@ -12,8 +12,11 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.nio.file.Files;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.failoverdashboard.common.StoredNames;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
@@ -59,6 +62,13 @@ final class StoredNamesTest {
   }
 
   /** Lists names by their path from the root, because most class names are not part of the data. */
+  /** The fixtures list names before the REST mapper converts them to snake case. */
+  private static String javaCase(String name) {
+    return Pattern.compile("_(.)")
+        .matcher(name)
+        .replaceAll(match -> match.group(1).toUpperCase(Locale.ROOT));
+  }
+
   private static void collect(Type type, String path, Set<Class<?>> parents, Set<String> names) {
     names.add(path);
     if (type instanceof ParameterizedType genericType) {
@@ -71,11 +81,15 @@ final class StoredNamesTest {
     }
     if (rawClass.isEnum()) {
       for (Object constant : rawClass.getEnumConstants()) {
-        names.add(path + "=" + ((Enum<?>) constant).name());
+        names.add(path + "=" + StoredNames.of((Enum<?>) constant));
       }
     } else if (rawClass.isRecord()) {
       for (RecordComponent component : rawClass.getRecordComponents()) {
-        collect(component.getGenericType(), path + "." + component.getName(), parents, names);
+        collect(
+            component.getGenericType(),
+            path + "." + javaCase(StoredNames.of(component)),
+            parents,
+            names);
       }
     } else if (rawClass.isAnnotationPresent(JsonSubTypes.class)) {
       for (JsonSubTypes.Type member : rawClass.getAnnotation(JsonSubTypes.class).value()) {

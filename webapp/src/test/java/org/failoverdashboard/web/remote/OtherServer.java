@@ -16,6 +16,7 @@ import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.fixtures.deployment.Commands;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
@@ -108,12 +109,10 @@ public final class OtherServer implements AutoCloseable {
   private static ChildProcess launch(Path directory) throws IOException {
     Path libertyHome = Programs.REPOSITORY.resolve("webapp/target/wlp");
     List<String> command =
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Commands.java(
             "-javaagent:" + libertyHome.resolve("bin/tools/ws-javaagent.jar"),
             "-Djdk.attach.allowAttachSelf=true",
             "@" + libertyHome.resolve("lib/platform/java/java24.options"),
-            "-XX:TieredStopAtLevel=1",
             "-Xmx256m",
             "-jar",
             libertyHome.resolve("bin/tools/ws-server.jar").toString(),

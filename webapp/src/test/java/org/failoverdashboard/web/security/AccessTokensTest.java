@@ -227,7 +227,7 @@ class AccessTokensTest {
     JwtClaims claims = new JwtClaims();
     claims.setIssuer(AccessTokens.ISSUER);
     claims.setAudience(AccessTokens.AUDIENCE);
-    claims.setSubject(session.person());
+    claims.setSubject(session.user());
     claims.setClaim(AccessTokens.STAMP_CLAIM, session.stamp());
     claims.setClaim(AccessTokens.SESSION_CLAIM, session.id().toString());
     claims.setClaim(AccessTokens.SESSION_EXPIRY_CLAIM, session.ends().toEpochMilli());

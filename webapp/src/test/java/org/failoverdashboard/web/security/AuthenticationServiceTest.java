@@ -124,7 +124,7 @@ class AuthenticationServiceTest {
           @Override
           public Optional<Identity> byPassword(String user, String password) {
             calls.add("there");
-            if (password.equals("while away")) {
+            if (password.equals("during an outage")) {
               throw new LdapUnavailableException("ldap.example.com", new IOException("no answer"));
             }
             return Optional.of(OnlyJane.JANE).filter(_ -> user.equals("lena"));
@@ -140,8 +140,8 @@ class AuthenticationServiceTest {
     service.signIn("nobody", "any", browser.request(), browser.response());
     assertThat(calls).containsExactly("there", "here");
     calls.clear();
-    assertThatThrownBy(
-            () -> service.signIn("nobody", "while away", browser.request(), browser.response()))
+    assertThatThrownBy(() ->
+            service.signIn("nobody", "during an outage", browser.request(), browser.response()))
         .isInstanceOf(LdapUnavailableException.class);
     assertThat(calls).containsExactly("there", "here");
     calls.clear();

@@ -9,16 +9,13 @@ import com.microsoft.playwright.APIResponse;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.options.RequestOptions;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.web.access.Staff;
+import org.failoverdashboard.web.access.Visitor;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +33,6 @@ final class DashboardAuthenticationMechanismIT {
 
   private final RunningSystem system = RunningSystem.get();
   private final DashboardServer dashboardServer = system.dashboard().program();
-  private final HttpClient http = HttpClient.newHttpClient();
 
   @ParameterizedTest
   @ValueSource(
@@ -103,12 +99,11 @@ final class DashboardAuthenticationMechanismIT {
         get("/api/v1/status", basicAuth("access.nobody", "a wrong password"));
       }
       get("/api/v1/status", "Bearer a.b.c");
-      HttpRequest crossSiteRequest =
+      HttpRequest.Builder crossSiteRequest =
           request("/api/v1/me/sign-out", null)
               .header("Sec-Fetch-Site", "cross-site")
-              .POST(BodyPublishers.noBody())
-              .build();
-      assertThat(http.send(crossSiteRequest, BodyHandlers.ofString()).statusCode()).isEqualTo(403);
+              .POST(BodyPublishers.noBody());
+      assertThat(Visitor.send(crossSiteRequest).statusCode()).isEqualTo(403);
 
       assertThat(deniedCount(playwright, "wrong_password")).isGreaterThan(wrongPasswords);
       assertThat(deniedCount(playwright, "cross_origin")).isGreaterThan(crossOriginCount);
@@ -116,22 +111,8 @@ final class DashboardAuthenticationMechanismIT {
           .isGreaterThanOrEqualTo(lockouts + MIN_LOCKOUTS);
       assertThat(deniedCount(playwright, "invalid_token")).isGreaterThan(token);
     }
-    system.awaitCondition(
-        "the events",
-        () ->
-            Stream.of("access.password.locked-out", "access.token.refused", "access.origin.foreign")
-                .allMatch(accessEvents()::contains));
-  }
-
-  private String accessEvents() {
-    try {
-      return get(
-              "/api/v1/events?stream=access&limit=200",
-              basicAuth("admin", dashboardServer.adminPassword()))
-          .body();
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
+    new Staff(dashboardServer)
+        .awaitEvents("access.password.locked-out", "access.token.refused", "access.origin.foreign");
   }
 
   private double deniedCount(Playwright playwright, String kind) {
@@ -183,29 +164,10 @@ final class DashboardAuthenticationMechanismIT {
         "/lb/v1/clusters/orders/nodes/orders-us-east-1/any",
         "/login.xhtml"
       })
-  void healthAndLoadBalancerEndpointsArePublic(String path) {
-    HttpResponse<String> response =
-        system.await(
-            path,
-            () ->
-                Optional.of(getAnonymously(path))
-                    .filter(candidate -> candidate.statusCode() == 200));
+  void healthAndLoadBalancerEndpointsArePublic(String path) throws Exception {
+    system.awaitCondition(path, () -> get(path, null).statusCode() == 200);
 
-    assertThat(response.body()).isNotEmpty();
-  }
-
-  /**
-   * On a busy machine a dependency may miss its time limit once: then it is not ready, and soon is.
-   */
-  private HttpResponse<String> getAnonymously(String path) {
-    try {
-      return get(path, null);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted", e);
-    }
+    assertThat(get(path, null).body()).isNotEmpty();
   }
 
   @Test
@@ -235,15 +197,14 @@ final class DashboardAuthenticationMechanismIT {
 
   @Test
   void rejectsCrossOriginWriteRequest() throws Exception {
-    HttpRequest pauseRequest =
+    HttpRequest.Builder pauseRequest =
         request(
                 "/api/v1/clusters/orders/pause",
                 basicAuth("admin", dashboardServer.adminPassword()))
             .header("Origin", "https://elsewhere.example")
-            .POST(BodyPublishers.noBody())
-            .build();
+            .POST(BodyPublishers.noBody());
 
-    HttpResponse<String> response = http.send(pauseRequest, BodyHandlers.ofString());
+    HttpResponse<String> response = Visitor.send(pauseRequest);
 
     assertThat(response.statusCode()).isEqualTo(403);
     assertThat(response.body()).contains("urn:failover:problem:foreign-origin");
@@ -265,11 +226,10 @@ final class DashboardAuthenticationMechanismIT {
 
   private HttpResponse<String> get(String path, @Nullable String authorization)
       throws IOException, InterruptedException {
-    return http.send(request(path, authorization).build(), BodyHandlers.ofString());
+    return Visitor.send(request(path, authorization));
   }
 
   private HttpRequest.Builder request(String path, @Nullable String authorization) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(dashboardServer.uri() + path));
-    return authorization == null ? request : request.header("Authorization", authorization);
+    return new Visitor("visitor", dashboardServer.uri(), authorization).requestTo(path);
   }
 }

@@ -18,13 +18,13 @@ class GroupsTest {
 
   @Test
   void globalRolesAreListedFirst() {
-    assertThat(Groups.of(Identity.person("jane", GRANTS, false, 0)).names())
+    assertThat(Groups.of(Identity.user("jane", GRANTS, false, 0)).names())
         .containsExactly("viewer", "operator:orders", "operator:catalog");
   }
 
   @Test
   void temporaryPasswordYieldsNoGroups() {
-    assertThat(Groups.of(Identity.person("jane", GRANTS, true, 0)).names()).isEmpty();
+    assertThat(Groups.of(Identity.user("jane", GRANTS, true, 0)).names()).isEmpty();
   }
 
   @Test

@@ -28,8 +28,7 @@ class LoginThrottleTest {
   @Test
   void delayDoublesAfterUnthrottledAttemptsAreUsedUp() {
     failAttempts(loginThrottle, "jane", "10.0.0.1", 5);
-    assertThat(attemptWithCorrectPassword("jane ", "10.0.0.2"))
-        .isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertAuthenticated("jane ", "10.0.0.2");
 
     assertThat(failAttempts("jane", "10.0.0.1"))
         .isInstanceOf(AuthenticationResult.Unauthenticated.class);
@@ -42,8 +41,7 @@ class LoginThrottleTest {
         .isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(2)));
 
     time.pass(Duration.ofSeconds(2));
-    assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
-        .isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertAuthenticated("jane", "10.0.0.1");
   }
 
   @Test
@@ -52,10 +50,8 @@ class LoginThrottleTest {
 
     assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
         .isEqualTo(new AuthenticationResult.Throttled(Duration.ofMinutes(15)));
-    assertThat(attemptWithCorrectPassword("jane", "10.0.0.2"))
-        .isInstanceOf(AuthenticationResult.Authenticated.class);
-    assertThat(attemptWithCorrectPassword("joan", "10.0.0.1"))
-        .isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertAuthenticated("jane", "10.0.0.2");
+    assertAuthenticated("joan", "10.0.0.1");
   }
 
   @Test
@@ -63,14 +59,12 @@ class LoginThrottleTest {
     for (int i = 0; i < 60; i++) {
       failAttempts(loginThrottle, "name" + i, "10.0.0.1", 1);
     }
-    assertThat(attemptWithCorrectPassword("another", "10.0.0.1"))
-        .isInstanceOf(AuthenticationResult.Throttled.class);
+    assertThrottled("another", "10.0.0.1");
 
     for (int i = 0; i < 110; i++) {
       failAttempts(loginThrottle, "jane", "10.1.0." + i, 1);
     }
-    assertThat(attemptWithCorrectPassword("jane", "10.2.0.1"))
-        .isInstanceOf(AuthenticationResult.Throttled.class);
+    assertThrottled("jane", "10.2.0.1");
   }
 
   /** A directory would find the same person by each. */
@@ -79,8 +73,7 @@ class LoginThrottleTest {
   void userNameVariantsShareOneFailureCounter(String variant) {
     failAttempts(loginThrottle, "jane doe", "10.0.0.1", 6);
 
-    assertThat(attemptWithCorrectPassword(variant, "10.0.0.1"))
-        .isInstanceOf(AuthenticationResult.Throttled.class);
+    assertThrottled(variant, "10.0.0.1");
   }
 
   @Test
@@ -89,8 +82,7 @@ class LoginThrottleTest {
     attemptWithCorrectPassword("jane", "10.0.0.1");
     failAttempts(loginThrottle, "jane", "10.0.0.1", 5);
 
-    assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
-        .isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertAuthenticated("jane", "10.0.0.1");
   }
 
   @Test
@@ -128,8 +120,7 @@ class LoginThrottleTest {
 
     assertThat(checkCount).hasValue(51);
     assertThat(last).isInstanceOf(AuthenticationResult.Unauthenticated.class);
-    assertThat(attemptWithCorrectPassword("another", "10.0.0.1"))
-        .isInstanceOf(AuthenticationResult.Throttled.class);
+    assertThrottled("another", "10.0.0.1");
   }
 
   /** While each is being looked at the next one comes. */
@@ -157,8 +148,7 @@ class LoginThrottleTest {
           .hasMessage("no such algorithm");
     }
 
-    assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
-        .isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertAuthenticated("jane", "10.0.0.1");
   }
 
   @Test
@@ -169,14 +159,12 @@ class LoginThrottleTest {
     }
     assertThat(attemptDuringOutage("jane", "10.0.0.1"))
         .isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(1)));
-    assertThat(attemptWithCorrectPassword("jane", "10.0.0.2"))
-        .isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertAuthenticated("jane", "10.0.0.2");
 
     time.pass(Duration.ofSeconds(1));
     failAttempts(loginThrottle, "jane", "10.0.0.1", 5);
 
-    assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
-        .isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertAuthenticated("jane", "10.0.0.1");
   }
 
   @Test
@@ -193,8 +181,7 @@ class LoginThrottleTest {
     redis.unavailable = true;
     failAttempts(loginThrottle, "jane", "10.0.0.1", 6);
 
-    assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
-        .isInstanceOf(AuthenticationResult.Throttled.class);
+    assertThrottled("jane", "10.0.0.1");
   }
 
   @Test
@@ -218,6 +205,16 @@ class LoginThrottleTest {
     return loginThrottle.attempt(name, address, Optional::empty);
   }
 
+  private void assertAuthenticated(String name, String address) {
+    assertThat(attemptWithCorrectPassword(name, address))
+        .isInstanceOf(AuthenticationResult.Authenticated.class);
+  }
+
+  private void assertThrottled(String name, String address) {
+    assertThat(attemptWithCorrectPassword(name, address))
+        .isInstanceOf(AuthenticationResult.Throttled.class);
+  }
+
   private AuthenticationResult attemptDuringOutage(String name, String address) {
     return loginThrottle.attempt(
         name,
@@ -229,6 +226,6 @@ class LoginThrottleTest {
 
   private AuthenticationResult attemptWithCorrectPassword(String name, String address) {
     return loginThrottle.attempt(
-        name, address, () -> Optional.of(Identity.person(name, List.of(), false, 0)));
+        name, address, () -> Optional.of(Identity.user(name, List.of(), false, 0)));
   }
 }

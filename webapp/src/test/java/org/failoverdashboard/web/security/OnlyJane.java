@@ -7,7 +7,7 @@ import org.failoverdashboard.access.api.IdentityResolver;
 
 /** Everybody there is. */
 class OnlyJane implements IdentityResolver {
-  static final Identity JANE = Identity.person("jane", List.of(), false, 7);
+  static final Identity JANE = Identity.user("jane", List.of(), false, 7);
 
   /** Another one ends all her sessions. */
   long stamp = JANE.stamp();

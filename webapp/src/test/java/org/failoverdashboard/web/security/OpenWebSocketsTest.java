@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** How many WebSockets one person may have open. */
 class OpenWebSocketsTest {
   private static final Identity VIEWER =
-      Identity.person("jane", List.of(RoleGrant.everywhere(Role.VIEWER)), false, 0);
+      Identity.user("jane", List.of(RoleGrant.everywhere(Role.VIEWER)), false, 0);
 
   private final WebSocketAuthorizer sessions = new WebSocketAuthorizer(new StillHere(), 2);
   private final List<CloseReason> closeReasons = new ArrayList<>();

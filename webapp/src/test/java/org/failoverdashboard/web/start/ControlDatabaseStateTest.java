@@ -44,11 +44,12 @@ final class ControlDatabaseStateTest {
   @Test
   void logsEachMigrationFailureReasonOnce() {
     state.markWaiting("no route");
-    state.markFailed("no rights");
-    state.markFailed("no rights");
+    state.markFailed("no privileges");
+    state.markFailed("no privileges");
     state.markFailed("no room");
 
-    assertThat(messages).containsExactly("WARNING no route", "SEVERE no rights", "SEVERE no room");
+    assertThat(messages)
+        .containsExactly("WARNING no route", "SEVERE no privileges", "SEVERE no room");
   }
 
   @Test

@@ -1,11 +1,11 @@
 package org.failoverdashboard.web.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -27,8 +27,7 @@ final class AdmissionIT extends UnchangedInventory {
     assertRefused(nodeJson("db9.invalid", 5432, credentials), "host", "does not resolve");
     // A web server waits silently for a request line, which looks like a busy PostgreSQL server.
     assertRefused(nodeJson("127.0.0.1", httpPort, credentials), "host", "the address and the port");
-    try (ServerSocket mailServer = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-      Thread.ofVirtual().start(() -> greetClients(mailServer));
+    try (ServerSocket mailServer = TcpServer.listen(0, AdmissionIT::greet)) {
       assertRefused(
           nodeJson("127.0.0.1", mailServer.getLocalPort(), credentials),
           "port",
@@ -41,21 +40,15 @@ final class AdmissionIT extends UnchangedInventory {
         nodeJson("localhost", node.address().port(), wrongCredentials),
         "password",
         "password authentication failed");
-    try (FakePostgres12 oldServer = new FakePostgres12()) {
+    try (ServerSocket oldServer = TcpServer.listen(0, FakePostgres12::serve)) {
       assertRefused(
-          nodeJson("127.0.0.1", oldServer.port(), credentials), "host", "PostgreSQL 12.22");
+          nodeJson("127.0.0.1", oldServer.getLocalPort(), credentials), "host", "PostgreSQL 12.22");
     }
   }
 
-  private static void greetClients(ServerSocket server) {
-    while (!server.isClosed()) {
-      try (Socket client = server.accept()) {
-        client.getOutputStream().write("220 ready\r\n".getBytes(StandardCharsets.US_ASCII));
-        client.getInputStream().transferTo(OutputStream.nullOutputStream());
-      } catch (IOException _) {
-        // The client has disconnected, or the test has closed the server.
-      }
-    }
+  private static void greet(Socket client) throws IOException {
+    client.getOutputStream().write("220 ready\r\n".getBytes(StandardCharsets.US_ASCII));
+    client.getInputStream().transferTo(OutputStream.nullOutputStream());
   }
 
   @Test
@@ -87,12 +80,7 @@ final class AdmissionIT extends UnchangedInventory {
   @Test
   void aClusterIsDiscoveredFromAStandby() throws IOException, InterruptedException {
     Credentials credentials = system.orders().observer();
-    LabNode primary = system.orders().primary().orElseThrow();
-    LabNode standby =
-        system.orders().nodes().stream()
-            .filter(node -> !node.name().equals(primary.name()))
-            .findFirst()
-            .orElseThrow();
+    LabNode standby = standbyOf(system.orders());
     String requestJson =
         """
         {"host":"127.0.0.1","port":%d,"user":"%s","password":"%s","database":"%s",\
@@ -122,18 +110,18 @@ final class AdmissionIT extends UnchangedInventory {
 
   @Test
   void generatesServerSetupInstructions() throws IOException, InterruptedException {
-    JsonNode admission = adminRestClient.get("/admission?host=127.0.0.1&user=watcher").json();
+    JsonNode admission = adminRestClient.get("/node-setup?host=127.0.0.1&user=watcher").json();
 
     assertThat(admission.path("hba").asText()).contains("watcher  127.0.0.1/32");
     assertThat(admission.path("sql").asText()).contains("GRANT failover_act TO watcher;");
-    assertThat(adminRestClient.get("/admission?host=no%20host").status()).isEqualTo(400);
-    assertThat(adminRestClient.get("/admission?port=abc").status()).isEqualTo(400);
+    assertThat(adminRestClient.get("/node-setup?host=no%20host").status()).isEqualTo(400);
+    assertThat(adminRestClient.get("/node-setup?port=abc").status()).isEqualTo(400);
   }
 
   @Test
   void privilegesAreQueriedFromTheServer() throws IOException, InterruptedException {
     JsonNode privileges =
-        adminRestClient.get("/clusters/orders/nodes/orders-us-east-1/rights").json();
+        adminRestClient.get("/clusters/orders/nodes/orders-us-east-1/privileges").json();
 
     assertThat(privileges.path("items").findValuesAsText("right"))
         .contains("watch", "promote", "set-primary-conninfo", "keep-slots");
@@ -144,6 +132,7 @@ final class AdmissionIT extends UnchangedInventory {
                 .filter(item -> !item.path("given").asBoolean())
                 .map(item -> item.path("right").asText()))
         .containsExactlyInAnyOrder("end-sessions-of-superusers");
-    assertThat(adminRestClient.get("/clusters/orders/nodes/nobody/rights").status()).isEqualTo(404);
+    assertThat(adminRestClient.get("/clusters/orders/nodes/nobody/privileges").status())
+        .isEqualTo(404);
   }
 }

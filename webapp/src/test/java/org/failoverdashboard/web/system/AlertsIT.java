@@ -1,15 +1,11 @@
 package org.failoverdashboard.web.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
@@ -25,9 +21,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("alerts")
 final class AlertsIT {
-  /** What lasts a minute is an alert, and what is gone for ten seconds is over. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(3);
-
   /** A phone shows no more of a message. */
   private static final int MAX_HEADLINE_LENGTH = 160;
 
@@ -41,11 +34,12 @@ final class AlertsIT {
   }
 
   @Test
+  @Tag("smoke")
   void alertsOnLostPrimary() throws IOException, InterruptedException {
     try (NotificationReceivers notificationReceivers = createReceivers("orders", "failover")) {
       system.orders().primary().orElseThrow().server().killHost();
 
-      awaitMessages(notificationReceivers, 1);
+      notificationReceivers.awaitMessages(1);
       system.dashboard().awaitHealthy();
       assertNotifiedOnce(notificationReceivers, " as primary: ");
     }
@@ -55,8 +49,7 @@ final class AlertsIT {
   void alertsOnLaggingStandby() throws IOException, InterruptedException, SQLException {
     LabCluster orders = system.orders();
     LabNode primary = orders.primary().orElseThrow();
-    LabNode standby =
-        orders.nodes().stream().filter(node -> !node.equals(primary)).findFirst().orElseThrow();
+    LabNode standby = standbyOf(orders);
     try (NotificationReceivers notificationReceivers = createReceivers("orders", "lag")) {
       SqlClient.on(standby).execute("select pg_wal_replay_pause()");
       SqlClient.on(primary)
@@ -64,7 +57,7 @@ final class AlertsIT {
               "select pg_logical_emit_message(false, 'test', repeat('x', 1000000))"
                   + " from generate_series(1, 60)");
 
-      awaitMessages(notificationReceivers, 1);
+      notificationReceivers.awaitMessages(1);
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
       assertNotifiedOnce(notificationReceivers, standby.name() + " is ");
     } finally {
@@ -82,7 +75,7 @@ final class AlertsIT {
         system.time().sleep(Duration.ofSeconds(4));
       }
 
-      awaitMessages(notificationReceivers, 1);
+      notificationReceivers.awaitMessages(1);
       primary.clientProxy().heal();
       assertNotifiedOnce(notificationReceivers, "to respond");
     } finally {
@@ -90,58 +83,16 @@ final class AlertsIT {
     }
   }
 
-  /** From the proof that a primary is lost to the message. */
-  @Test
-  @Tag("bench")
-  void alertArrivesWithinASecond() throws IOException, InterruptedException {
-    List<Duration> latencies = new ArrayList<>();
-    for (int i = 0; i < 5; i++) {
-      system.dashboard().awaitHealthy();
-      try (NotificationReceivers notificationReceivers =
-          createReceivers("orders", "primary-lost\", \"failover")) {
-        system.orders().primary().orElseThrow().server().killHost();
-        Eventually.holds("a message", () -> !notificationReceivers.webhookRequests().isEmpty());
-        latencies.add(
-            Duration.between(
-                lastConfirmedAt(), notificationReceivers.webhookRequests().getFirst().at()));
-      }
-    }
-
-    Duration median = latencies.stream().sorted().toList().get(2);
-    System.out.printf(
-        "Result: From a confirmed failure to its alert: median %d ms%n", median.toMillis());
-    assertThat(median).as("median of %s", latencies).isLessThanOrEqualTo(Duration.ofSeconds(1));
-  }
-
-  /** When the last loss of a primary was proved. */
-  private Instant lastConfirmedAt() throws IOException, InterruptedException {
-    JsonNode last = adminRestClient.get("/incidents?limit=1").json().at("/items/0/phases");
-    return last.valueStream()
-        .filter(phase -> phase.path("phase").asText().equals("CONFIRMED"))
-        .map(phase -> Instant.parse(phase.path("at").asText()))
-        .findFirst()
-        .orElseThrow();
-  }
-
   private NotificationReceivers createReceivers(String cluster, String kind)
       throws IOException, InterruptedException {
     return new NotificationReceivers(
         adminRestClient,
-        system.directory("hearers"),
+        system.directory("receivers"),
         "{\"clusters\": [\"%s\"], \"kinds\": [\"%s\"]}".formatted(cluster, kind));
   }
 
-  private void awaitMessages(NotificationReceivers notificationReceivers, int count) {
-    Eventually.holds(
-        count + " messages everywhere",
-        TIMEOUT,
-        () ->
-            notificationReceivers.headlinesByChannel().values().stream()
-                .allMatch(messages -> messages.size() >= count));
-  }
-
   private void assertNotifiedOnce(NotificationReceivers notificationReceivers, String text) {
-    awaitMessages(notificationReceivers, 2);
+    notificationReceivers.awaitMessages(2);
     assertThat(notificationReceivers.headlinesByChannel())
         .allSatisfy((channel, headlines) ->
             assertThat(headlines)

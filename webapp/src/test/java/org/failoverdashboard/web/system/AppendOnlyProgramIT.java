@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.lab.SqlClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,17 +39,12 @@ class AppendOnlyProgramIT {
   }
 
   @Test
-  void applicationConnectsOnlyAsRestrictedUser() throws SQLException {
-    try (Connection connection = connect();
-        Statement statement = connection.createStatement();
-        ResultSet rows =
-            statement.executeQuery(
-                "select distinct usename from pg_stat_activity"
-                    + " where application_name = 'failover-dashboard' and pid <> pg_backend_pid()")) {
-      assertThat(rows.next()).isTrue();
-      assertThat(rows.getString(1)).isEqualTo("failover");
-      assertThat(rows.next()).isFalse();
-    }
+  void applicationConnectsOnlyAsRestrictedUser() {
+    String sql =
+        "select distinct usename from pg_stat_activity"
+            + " where application_name = 'failover-dashboard' and pid <> pg_backend_pid()";
+
+    assertThat(new SqlClient(this::connect).texts(sql)).containsExactly("failover");
   }
 
   private Connection connect() throws SQLException {

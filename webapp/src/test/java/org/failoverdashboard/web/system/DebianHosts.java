@@ -12,10 +12,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.fixtures.deployment.Commands;
 
 /** Four database hosts and one application host in separate namespaces; see debian-hosts.sh. */
 final class DebianHosts implements AutoCloseable {
@@ -99,14 +99,13 @@ final class DebianHosts implements AutoCloseable {
   /** Runs {@code ./failover start} with that setting, and returns when it is ready. */
   void start(String command, String setting) throws IOException {
     Path logFile = directory.resolveSibling("start.log");
-    ProcessBuilder builder = new ProcessBuilder(launchCommand(command));
+    ProcessBuilder builder = launcher(command);
     int equalsIndex = setting.indexOf('=');
     builder
         .environment()
         .put(
             setting.substring(0, equalsIndex), setting.substring(equalsIndex + 1).replace("'", ""));
-    configureEnvironment(builder.environment());
-    Process process = builder.redirectErrorStream(true).redirectOutput(logFile.toFile()).start();
+    Process process = builder.redirectOutput(logFile.toFile()).start();
     await(
         "the program",
         () -> {
@@ -126,9 +125,8 @@ final class DebianHosts implements AutoCloseable {
 
   /** Runs another command of the program. */
   Said runCli(String command, String databasePassword) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(launchCommand(command));
+    ProcessBuilder builder = launcher(command);
     builder.environment().put("PGPASSWORD", databasePassword);
-    configureEnvironment(builder.environment());
     return run(builder, "");
   }
 
@@ -139,9 +137,7 @@ final class DebianHosts implements AutoCloseable {
 
   /** Runs a CLI command, and calls the callback at the first output line with that prefix. */
   Said runCli(String command, String prefix, Reaction reaction) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(launchCommand(command)).redirectErrorStream(true);
-    configureEnvironment(builder.environment());
-    Process process = builder.start();
+    Process process = launcher(command).start();
     StringBuilder text = new StringBuilder();
     boolean reacted = false;
     try (BufferedReader output = process.inputReader(UTF_8)) {
@@ -162,31 +158,19 @@ final class DebianHosts implements AutoCloseable {
     await(expectedText, () -> runCli(command, databasePassword).text().contains(expectedText));
   }
 
-  private void configureEnvironment(Map<String, String> environment) {
-    environment.put("HOME", directory.resolveSibling("home").toString());
-    environment.merge(
-        "PATH",
-        directory.resolveSibling("bin").toString(),
-        (path, binDirectory) -> binDirectory + ":" + path);
-  }
-
-  /** {@code ./failover} as it runs Java: itself it would build first, in the middle of a build. */
-  private List<String> launchCommand(String command) throws IOException {
+  /** Prepares a command of the manual, which starts with {@code ./failover}. */
+  private ProcessBuilder launcher(String command) {
     List<String> arguments = new ArrayList<>(List.of(command.split(" +")));
     assertThat(arguments.removeFirst()).isEqualTo("./failover");
-    Path target = repository.resolve("modules/launcher/target");
-    List<String> commandLine = new ArrayList<>(namespacePrefix());
-    commandLine.addAll(
-        List.of(
-            ProcessHandle.current().info().command().orElseThrow(),
-            "-XX:TieredStopAtLevel=1",
-            "--enable-native-access=ALL-UNNAMED",
-            "-Dfailover.repository=" + repository,
-            "-cp",
-            target.resolve("classes") + ":" + target.resolve("lib") + "/*",
-            "org.failoverdashboard.launcher.Main"));
-    commandLine.addAll(arguments);
-    return commandLine;
+    ProcessBuilder builder =
+        new ProcessBuilder(new ArrayList<>(namespacePrefix())).redirectErrorStream(true);
+    builder.command().addAll(Commands.launcher(repository));
+    builder.command().addAll(arguments);
+    builder.environment().put("HOME", directory.resolveSibling("home").toString());
+    builder
+        .environment()
+        .put("PATH", directory.resolveSibling("bin") + ":" + System.getenv("PATH"));
+    return builder;
   }
 
   private List<String> namespacePrefix() {
@@ -290,22 +274,13 @@ final class DebianHosts implements AutoCloseable {
   }
 
   private static Said run(ProcessBuilder command, String input) throws IOException {
-    Process process = command.redirectErrorStream(true).start();
-    try (var stdin = process.getOutputStream()) {
-      stdin.write(input.getBytes(UTF_8));
-    }
-    String text = new String(process.getInputStream().readAllBytes(), UTF_8);
-    return new Said(process.onExit().join().exitValue(), text);
+    Commands.Result result = Commands.run(command, input);
+    return new Said(result.status(), result.text());
   }
 
   /** By the signal that nobody can put off: it takes everything in the namespaces along. */
   @Override
   public void close() {
-    namespaceProcess.destroyForcibly();
-    try {
-      namespaceProcess.waitFor();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    namespaceProcess.destroyForcibly().onExit().join();
   }
 }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.web.system;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -27,6 +27,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.fixtures.deployment.Commands;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.web.system.AdminRestClient.Answer;
 import org.failoverdashboard.web.table.CsvServerList;
@@ -240,11 +241,7 @@ final class DocumentExamplesIT {
    * @param previousId the id in the answer to the call before
    */
   private String adaptToLab(String command, String incident, String previousId) {
-    LabNode standby =
-        system.orders().nodes().stream()
-            .filter(node -> !system.orders().primary().orElseThrow().equals(node))
-            .findFirst()
-            .orElseThrow();
+    LabNode standby = standbyOf(system.orders());
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     return TIMESTAMP_PATTERN
         .matcher(command)
@@ -287,9 +284,7 @@ final class DocumentExamplesIT {
   private String run(String command) throws IOException {
     ProcessBuilder curl = new ProcessBuilder("bash", "-c", command).directory(directory.toFile());
     curl.environment().put("CURL_HOME", directory.toString());
-    Process process = curl.redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    return new String(process.getInputStream().readAllBytes(), UTF_8);
+    return Commands.run(curl, "").text();
   }
 
   @AfterEach

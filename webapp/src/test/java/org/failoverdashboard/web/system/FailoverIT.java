@@ -7,9 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
@@ -37,13 +34,16 @@ final class FailoverIT {
       JsonNode incident = awaitEndedIncident(oldPrimary);
       LabNode newPrimary = orders.node(incident.path("new_primary").asText());
 
-      system.await("writes on the new primary", () -> writesOn(writer, newPrimary));
+      system.await(
+          "writes on the new primary",
+          () -> writer.latest().filter(row -> row.node().equals(newPrimary.name())));
       assertThat(writer.lostRows(newPrimary)).isEmpty();
-      assertThat(phases(incident))
-          .containsSubsequence("SUSPECTED", "CONFIRMED", "PROMOTED", "WRITABLE");
-      assertThat(phases(incident)).contains("PUBLISHED", "STREAMING_AGAIN");
+      assertThat(incident.path("phases").findValuesAsText("phase"))
+          .containsSubsequence("SUSPECTED", "CONFIRMED", "PROMOTED", "WRITABLE")
+          .contains("PUBLISHED", "STREAMING_AGAIN");
       assertThat(incident.path("rto_ms").isNumber()).isTrue();
       assertThat(incident.required("loss_unreviewed").asBoolean()).isFalse();
+      system.awaitCondition("the rejoin", () -> oldPrimary.streamsFrom(newPrimary));
       system.awaitCondition(
           "protection",
           () -> !system.awaitEndedIncident(oldPrimary).required("awaiting_protection").asBoolean());
@@ -60,21 +60,6 @@ final class FailoverIT {
   }
 
   @Test
-  void oldPrimaryRejoinsAsStandby() {
-    LabCluster orders = system.orders();
-    try (LabWriter writer = startWriter(orders)) {
-      LabNode oldPrimary = killPrimary(orders);
-      JsonNode incident = awaitEndedIncident(oldPrimary);
-      LabNode newPrimary = orders.node(incident.path("new_primary").asText());
-
-      system.await(
-          oldPrimary.name() + " to stream from " + newPrimary.name(),
-          () -> Optional.of(oldPrimary).filter(node -> node.streamsFrom(newPrimary)));
-      assertThat(writer.acknowledged()).isNotEmpty();
-    }
-  }
-
-  @Test
   void everyStepOfAFailoverIsAnEvent() {
     LabCluster catalog = system.catalog();
     try (LabWriter writer = startWriter(catalog)) {
@@ -82,12 +67,8 @@ final class FailoverIT {
       assertThat(writer.latest()).isPresent();
     }
 
-    List<String> types = new ArrayList<>();
-    for (JsonNode event :
-        system.dashboard().client().get("/api/v1/events?limit=100").path("items")) {
-      types.add(event.path("type").asText());
-    }
-    assertThat(types)
+    assertThat(system.dashboard().client().get("/api/v1/events?limit=100").path("items"))
+        .map(event -> event.path("type").asText())
         .contains(
             "incident.suspected",
             "incident.confirmed",
@@ -115,15 +96,5 @@ final class FailoverIT {
   private JsonNode awaitEndedIncident(LabNode oldPrimary) {
     system.dashboard().awaitHealthy();
     return system.awaitEndedIncident(oldPrimary);
-  }
-
-  private static Optional<Boolean> writesOn(LabWriter writer, LabNode node) {
-    return writer.latest().filter(row -> row.node().equals(node.name())).map(row -> true);
-  }
-
-  private static List<String> phases(JsonNode incident) {
-    List<String> phases = new ArrayList<>();
-    incident.path("phases").forEach(phase -> phases.add(phase.path("phase").asText()));
-    return phases;
   }
 }

@@ -3,8 +3,6 @@ package org.failoverdashboard.web.system;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
@@ -12,31 +10,13 @@ import java.nio.charset.StandardCharsets;
  * A fake PostgreSQL 12 server that implements only the handshake (PostgreSQL manual, 54.2 "Message
  * Flow").
  */
-final class FakePostgres12 implements AutoCloseable {
+final class FakePostgres12 {
   private static final int SSL_REQUEST = 80877103;
 
-  private final ServerSocket listener;
+  private FakePostgres12() {}
 
-  FakePostgres12() throws IOException {
-    listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-    Thread.ofVirtual().start(this::accept);
-  }
-
-  int port() {
-    return listener.getLocalPort();
-  }
-
-  private void accept() {
-    while (!listener.isClosed()) {
-      try (Socket client = listener.accept()) {
-        handleStartup(new DataInputStream(client.getInputStream()), client);
-      } catch (IOException disconnected) {
-        // The next one is served, or the test is over.
-      }
-    }
-  }
-
-  private static void handleStartup(DataInputStream in, Socket client) throws IOException {
+  static void serve(Socket client) throws IOException {
+    DataInputStream in = new DataInputStream(client.getInputStream());
     DataOutputStream out = new DataOutputStream(client.getOutputStream());
     int length = in.readInt();
     int code = in.readInt();
@@ -68,10 +48,5 @@ final class FakePostgres12 implements AutoCloseable {
     out.writeInt(4 + body.length);
     out.write(body);
     out.flush();
-  }
-
-  @Override
-  public void close() throws IOException {
-    listener.close();
   }
 }

@@ -99,7 +99,7 @@ final class FirstHourIT {
       hosts.asRoot(host, "cp -r ~dba/.ssh ~postgres");
       hosts.asRoot(
           host,
-          "cd %s && %s".formatted(ROOT.resolve("modules/failover/src/main/bash"), installCommand));
+          "cd %s && %s".formatted(ROOT.resolve("modules/failover/target/scripts"), installCommand));
       hosts.shell(
           host,
           """

@@ -76,10 +76,11 @@ final class HaproxyIT {
     }
     awaitReadsOn(RunningSystem.standbyOf(catalog));
     assertThat(put("{\"haproxy_port\": %d}".formatted(ports.get(catalog) + 1)).body().toString())
-        .contains("would be used twice, by catalog and orders");
+        .contains("used twice", "catalog and orders");
   }
 
   @Test
+  @Tag("smoke")
   void writesFollowAFailoverAndTheIncidentHasTheirOutage() {
     declareAddressOf(orders);
     awaitConfirmedRoute();

@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.system;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -129,8 +130,7 @@ final class HaproxyRestartIT {
             PortAllocator.shared().next(),
             connection -> {
               connection.getOutputStream().write('!');
-              return new String(
-                  connection.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+              return new String(connection.getInputStream().readAllBytes(), US_ASCII);
             });
     String configuration =
         generate(
@@ -225,7 +225,7 @@ final class HaproxyRestartIT {
           listen(
               PortAllocator.shared().next(),
               connection -> {
-                connection.getOutputStream().write(name.getBytes(StandardCharsets.US_ASCII));
+                connection.getOutputStream().write(name.getBytes(US_ASCII));
                 if (connection.getInputStream().read() != -1) {
                   testEnded.join();
                 }
@@ -247,7 +247,7 @@ final class HaproxyRestartIT {
         () -> {
           Socket socket = new Socket(InetAddress.getLoopbackAddress(), haproxy.port(port));
           byte[] name = socket.getInputStream().readNBytes(server.length());
-          if (server.equals(new String(name, StandardCharsets.US_ASCII))) {
+          if (server.equals(new String(name, US_ASCII))) {
             return Optional.of(socket);
           }
           socket.close();
@@ -276,36 +276,15 @@ final class HaproxyRestartIT {
   }
 
   private ServerSocket listen(int listenPort, Answer answer) throws IOException {
-    ServerSocket socket = new ServerSocket(listenPort, 50, InetAddress.getLoopbackAddress());
-    listeners.add(socket);
-    Thread.ofVirtual()
-        .start(() -> {
-          while (!socket.isClosed()) {
-            try {
-              Socket connection = socket.accept();
-              Thread.startVirtualThread(() -> serve(connection, answer));
-            } catch (IOException closed) {
-              // The test has closed the listener.
-            }
-          }
-        });
-    return socket;
-  }
-
-  private static void serve(Socket connection, Answer answer) {
-    try (connection) {
-      connection
-          .getOutputStream()
-          .write(answer.respond(connection).getBytes(StandardCharsets.US_ASCII));
-    } catch (IOException disconnected) {
-      // The client has left, or the test is over.
-    }
+    listeners.add(
+        TcpServer.listen(
+            listenPort, it -> it.getOutputStream().write(answer.respond(it).getBytes(US_ASCII))));
+    return listeners.getLast();
   }
 
   private String agentReply(Socket connection) throws IOException {
     BufferedReader reader =
-        new BufferedReader(
-            new InputStreamReader(connection.getInputStream(), StandardCharsets.US_ASCII));
+        new BufferedReader(new InputStreamReader(connection.getInputStream(), US_ASCII));
     String request =
         String.valueOf(reader.readLine()).replace("/lb/v1/clusters/billing/nodes/", "");
     if (request.equals("billing-1/replica ready")) {
@@ -319,7 +298,7 @@ final class HaproxyRestartIT {
     Set<String> names = new TreeSet<>();
     for (int client = 0; client < 9; client++) {
       try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), haproxy.port(5432))) {
-        names.add(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII));
+        names.add(new String(socket.getInputStream().readAllBytes(), US_ASCII));
       } catch (IOException notReady) {
         return Set.of();
       }

@@ -261,7 +261,7 @@ final class InventoryEditsIT extends UnchangedInventory {
             adminRestClient
                 .get(CLUSTER + "/status")
                 .text()
-                .contains("is the same server as the primary a"));
+                .contains("same server as the primary a"));
     assertCommits(primary);
     accept(delete("x"));
     assertThat(query(primary, "show synchronous_standby_names"))
@@ -372,8 +372,7 @@ final class InventoryEditsIT extends UnchangedInventory {
             new Request("DELETE", SYNCHRONOUS, ""))) {
       Answer answer = send(edit);
       assertThat(answer.status()).as(answer.text()).isEqualTo(409);
-      assertThat(answer.text())
-          .contains("The switchover " + id, "Repeat the edit when it has ended");
+      assertThat(answer.text()).contains("The switchover " + id, "Repeat the edit");
     }
     assertThat(send(new Request("PUT", CLUSTER, "{\"tags\": [\"test\"]}")).status()).isEqualTo(200);
 

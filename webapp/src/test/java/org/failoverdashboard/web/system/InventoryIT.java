@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
@@ -196,14 +195,8 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   private List<String> tags(String path) {
-    List<String> tags = new ArrayList<>();
-    system
-        .dashboard()
-        .client()
-        .get("/api/v1" + path)
-        .path("tags")
-        .forEach(tag -> tags.add(tag.asText()));
-    return tags;
+    JsonNode tags = system.dashboard().client().get("/api/v1" + path).path("tags");
+    return tags.valueStream().map(JsonNode::asText).toList();
   }
 
   /** As {@code ./failover add} does for {@code --regions}. */

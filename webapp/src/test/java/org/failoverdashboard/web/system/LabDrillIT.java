@@ -54,7 +54,9 @@ final class LabDrillIT {
     assertThat(drill("outage").status()).as("another one at once").isEqualTo(409);
     JsonNode incident = system.await("the drill's incident", () -> findEndedIncident(primary));
     assertThat(incident.path("rto_ms").isNumber()).isTrue();
-    assertThat(incident.path("rpo_bytes").asLong(-1)).isZero();
+    // The former primary kept running, and the lab's rejoin does not inspect its WAL.
+    assertThat(incident.path("rpo_bytes").isNull()).isTrue();
+    assertThat(incident.path("loss_excluded").asBoolean(true)).isFalse();
     assertThat(incident.path("phases").path(0).path("reason").asText())
         .endsWith("(simulated: outage on node " + primary.name() + " of orders, by admin)");
   }
@@ -162,7 +164,8 @@ final class LabDrillIT {
   }
 
   private Answer postOrdersAction(String action) {
-    return client.send("POST", "/api/v1/clusters/orders/" + action, "{\"reason\": \"hands off\"}");
+    return client.send(
+        "POST", "/api/v1/clusters/orders/" + action, "{\"reason\": \"planned work\"}");
   }
 
   private Answer drillRegion(String code) {

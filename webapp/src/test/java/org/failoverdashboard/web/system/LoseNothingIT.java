@@ -3,11 +3,6 @@ package org.failoverdashboard.web.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.Optional;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
@@ -21,10 +16,10 @@ final class LoseNothingIT extends UnchangedInventory {
   /** Of three servers whose commits wait for nobody, one standby streaming under another name. */
   @Test
   void enablesSynchronousCommitOnEveryServer() throws Exception {
-    String path = "/clusters/orders/lose-nothing";
+    String path = "/clusters/orders/synchronous-replication";
     LabCluster orders = system.orders();
     LabNode standby = standbyOf(orders);
-    assertThat(adminRestClient.post("/clusters/catalog/lose-nothing", JSON, "{}").text())
+    assertThat(adminRestClient.post("/clusters/catalog/synchronous-replication", JSON, "{}").text())
         .contains("of the 2 required promotable standbys");
     assertThat(
             adminRestClient
@@ -82,33 +77,22 @@ final class LoseNothingIT extends UnchangedInventory {
     }
   }
 
-  private void set(LabNode node, String setting, String value) throws SQLException {
+  private void set(LabNode node, String setting, String value) {
     alterSystem(node, "SET " + setting + " = '" + value.replace("'", "''") + "'");
     awaitSetting(node, setting, value);
   }
 
   private void awaitSetting(LabNode node, String setting, String value) {
-    system.await(
+    system.awaitCondition(
         setting + " = " + value + " on " + node.name(),
-        () -> {
-          try {
-            return Optional.of(value).filter(showSetting(node, setting)::equals);
-          } catch (SQLException unavailable) {
-            return Optional.empty();
-          }
-        });
+        () -> showSetting(node, setting).equals(value));
   }
 
   private static void alterSystem(LabNode node, String clause) {
     SqlClient.on(node).execute("ALTER SYSTEM " + clause, "SELECT pg_reload_conf()");
   }
 
-  private static String showSetting(LabNode node, String setting) throws SQLException {
-    try (Connection server = node.server().connect("postgres");
-        Statement statement = server.createStatement();
-        ResultSet row = statement.executeQuery("SHOW " + setting)) {
-      row.next();
-      return row.getString(1);
-    }
+  private static String showSetting(LabNode node, String setting) {
+    return SqlClient.on(node).text("SHOW " + setting);
   }
 }

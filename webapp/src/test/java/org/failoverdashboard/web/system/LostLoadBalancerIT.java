@@ -3,10 +3,6 @@ package org.failoverdashboard.web.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +10,7 @@ import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.web.access.Visitor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +18,6 @@ import org.junit.jupiter.api.Test;
 @Tag("routing")
 @Tag("fault")
 final class LostLoadBalancerIT {
-
   private final RunningSystem system = RunningSystem.get();
   private final DashboardServer server = system.dashboard().program();
   private final DashboardClient client = system.dashboard().client();
@@ -62,19 +58,16 @@ final class LostLoadBalancerIT {
     system.dashboard().awaitHealthy();
     system.dismissDependents();
     String standby = RunningSystem.standbyOf(system.orders()).name();
-    URI check = server.uri().resolve("/lb/v1/clusters/orders/nodes/" + standby + "/primary");
-    try (HttpClient http = HttpClient.newHttpClient()) {
-      system.awaitCondition(
-          "a finding",
-          () -> {
-            for (String query : List.of("", "?token=guessed")) {
-              HttpRequest poll = HttpRequest.newBuilder(URI.create(check + query)).build();
-              assertThat(http.send(poll, BodyHandlers.ofString()).body())
-                  .contains("is not the primary");
-            }
-            return !routingChecks().isEmpty();
-          });
-    }
+    String check = "/lb/v1/clusters/orders/nodes/" + standby + "/primary";
+    Visitor poller = Visitor.anonymous(server.uri());
+    system.awaitCondition(
+        "a finding",
+        () -> {
+          for (String query : List.of("", "?token=guessed")) {
+            assertThat(poller.page(check + query).body()).contains("is not the primary");
+          }
+          return !routingChecks().isEmpty();
+        });
 
     assertThat(routingChecks()).containsOnly("load-balancer-ignored");
     assertThat(dryRun("").toString()).contains("from 127.0.0.1 have no valid token");

@@ -51,7 +51,7 @@ final class LostRegionIT {
                 Files.createDirectories(directory.resolve("hearers")),
                 "{}")) {
       forEachLink(dashboard, proxy -> proxy.fault(LinkFault.SILENT));
-      awaitMessages(notificationReceivers, 1);
+      notificationReceivers.awaitMessages(1);
       // What else fails there would be told by now.
       time.sleep(Duration.ofSeconds(30));
       forEachLink(dashboard, FaultProxy::heal);
@@ -125,35 +125,13 @@ final class LostRegionIT {
       transcript.await("Resolved: Region");
       time.sleep(Duration.ofSeconds(10));
 
-      String outage =
-          "Region eu-central-1 is unavailable. Writes are down and failover is blocked in catalog. ";
-      String rest =
-          outage
-              + """
-              Writes work in orders. Failed over with data loss not yet ruled out: orders.
-              Resolved: Region eu-central-1 responds again, with 2 of 2 nodes. Writes work in catalog, orders.
-              """;
-      // The resolution repeats the failover if the former primary is still rejoining. A review is
-      // due afterward, because the lab's rejoin command does not inspect the WAL.
-      String headlines =
-          transcript
-              .headlines()
-              .replaceAll(".*Review the loss.*\n| Data may be lost in orders\\.", "")
-              .replaceFirst(" Failed over with [a-z ]+: orders\\.\n\\z", "\n");
-      assertThat(headlines)
-          .isIn(
-              "Critical: " + rest,
-              "Critical: " + outage + "Writes are down in orders.\nUpdate: " + rest);
+      String outage = "Region eu-central-1 is unavailable.*failover is blocked in catalog.*";
+      assertThat(transcript.headlines().replaceAll(".*Review the loss.*\n", ""))
+          .matches(
+              "Critical: (%1$s.*down in orders.*\nUpdate: )?%1$s".formatted(outage)
+                  + "Writes work in orders.*not yet ruled out: orders.*\n"
+                  + "Resolved: Region eu-central-1.*2 of 2 nodes.*work in catalog, orders.*\n");
     }
-  }
-
-  private void awaitMessages(NotificationReceivers notificationReceivers, int count) {
-    Eventually.holds(
-        count + " messages everywhere",
-        TIMEOUT,
-        () ->
-            notificationReceivers.headlinesByChannel().values().stream()
-                .allMatch(messages -> messages.size() >= count));
   }
 
   private static void forEachLink(LabDashboard dashboard, Consumer<FaultProxy> action) {

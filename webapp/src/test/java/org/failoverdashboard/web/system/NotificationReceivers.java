@@ -10,12 +10,14 @@ import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.fixtures.Eventually;
 
 /**
  * Receivers for every channel type: a real Alertmanager, a real mail server and fakes for hosted
@@ -42,11 +44,13 @@ final class NotificationReceivers implements AutoCloseable {
 
   /**
    * @param directory for the Alertmanager
-   * @param matchJson which alerts they hear of, as REST takes it
+   * @param matchJson the alerts that they receive, as the REST API selects them
    */
   NotificationReceivers(AdminRestClient adminRestClient, Path directory, String matchJson)
       throws IOException, InterruptedException {
     this.adminRestClient = adminRestClient;
+    // Without a route, each new channel would receive the alerts that earlier tests left open.
+    setRoutes("[{\"channels\": []}]");
     mail.start();
     for (String type : HEADLINE_POINTERS.keySet()) {
       WebhookInbox inbox = WebhookInbox.open();
@@ -131,6 +135,13 @@ final class NotificationReceivers implements AutoCloseable {
   /** When the first message came to the webhook. */
   List<WebhookInbox.Letter> webhookRequests() {
     return inbox("webhook").requests();
+  }
+
+  void awaitMessages(int count) {
+    Eventually.holds(
+        count + " messages everywhere",
+        Duration.ofMinutes(3),
+        () -> headlinesByChannel().values().stream().allMatch(it -> it.size() >= count));
   }
 
   private WebhookInbox inbox(String type) {

@@ -9,10 +9,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Protects clusters of the oldest supported PostgreSQL versions. The first host also imitates the
@@ -44,9 +43,18 @@ final class OlderVersionsIT {
 
   @TempDir private Path directory;
 
-  @ParameterizedTest
-  @ValueSource(ints = {13, 14})
-  void clusterFailsOverAndItsFormerPrimaryIsRewound(int version) throws IOException {
+  @Test
+  @Tag("smoke")
+  void protectsPostgres13() throws IOException {
+    failOverAndRewindFormerPrimary(13);
+  }
+
+  @Test
+  void protectsPostgres14() throws IOException {
+    failOverAndRewindFormerPrimary(14);
+  }
+
+  private void failOverAndRewindFormerPrimary(int version) throws IOException {
     try (DebianHosts hosts = startHosts(version)) {
       hosts.awaitReady();
       assertThat(hosts.psql(1, "SHOW server_version;")).startsWith(version + ".");

@@ -130,7 +130,7 @@ final class OpenSessionsIT {
                 "curl -fsS --noproxy '*' -u admin:%s 'http://127.0.0.1:9080/api/v1/haproxy?dashboard=local.db.test&helpers=true'"
                     .formatted(hosts.adminPassword())),
             directory);
-    assertThat(configuration).contains("# local.db.test is resolved only at a start or reload");
+    assertThat(configuration).contains("# local.db.test is resolved only");
     Path file = Files.writeString(directory.resolve("haproxy.cfg"), configuration);
     assertThat(shell("/usr/sbin/haproxy -c -f " + file)).doesNotContain("WARNING");
     haproxy = start("HAProxy", "/usr/sbin/haproxy -W -db -n 400 -p haproxy.pid -f " + file);

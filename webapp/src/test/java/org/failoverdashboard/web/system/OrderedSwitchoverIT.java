@@ -11,12 +11,11 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.failoverdashboard.embedded.PostgresServer;
-import org.failoverdashboard.history.api.StandaloneHistory;
+import org.failoverdashboard.history.standalone.StandaloneHistory;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.CommitGap;
@@ -49,7 +48,7 @@ final class OrderedSwitchoverIT {
     LabCluster orders = system.orders();
     system.dashboard().awaitHealthy();
     LabNode from = orders.primary().orElseThrow();
-    LabNode to = orders.nodes().stream().filter(node -> node != from).findFirst().orElseThrow();
+    LabNode to = standbyOf(orders);
     try (LabWriter writer =
         LabWriter.start(orders, Duration.ofMillis(5), Duration.ofSeconds(2), system.time())) {
       system.awaitCondition("some commits", () -> writer.acknowledged().size() > 100);
@@ -64,7 +63,7 @@ final class OrderedSwitchoverIT {
       assertThat(response.status()).isEqualTo(202);
       assertThat(operation.path("state").asText()).as(operation.toString()).isEqualTo("COMPLETED");
       assertThat(operation.path("new_primary").asText()).isEqualTo(to.name());
-      assertThat(steps(operation))
+      assertThat(operation.path("steps").findValuesAsText("step"))
           .contains("QUIESCE", "CUT", "PROMOTE", "PROVE", "REPOINT")
           .doesNotContain("RESTORE", "RELEASE");
       system.awaitCondition("writes on the target", () -> isWritingTo(writer, to));
@@ -84,7 +83,7 @@ final class OrderedSwitchoverIT {
                       event.path("type").asText().equals("incident.published")
                           && event.path("incident").equals(operation.path("incident"))));
       system.awaitCondition(
-          "history to tell of the term and the primary", this::replayMatchesInventory);
+          "the history to record the term and the primary", this::replayMatchesInventory);
     }
   }
 
@@ -117,10 +116,8 @@ final class OrderedSwitchoverIT {
   /** Whether replaying all events gives the inventory as it is, this switchover among them. */
   private boolean replayMatchesInventory() throws SQLException {
     PostgresServer server = Objects.requireNonNull(system.dashboard().program().database());
-    PGSimpleDataSource control = new PGSimpleDataSource();
-    control.setUrl(server.jdbcUrl("failover"));
-    control.setUser(server.settings().superuser());
-    control.setPassword(server.settings().password());
+    PGSimpleDataSource control = server.dataSource();
+    control.setDatabaseName("failover");
     return StandaloneHistory.verifyInventory(control).consistent();
   }
 
@@ -133,9 +130,7 @@ final class OrderedSwitchoverIT {
     assertThat(incident.path("new_primary").asText()).isEqualTo(to.name());
     assertThat(incident.path("rpo_bytes").asLong()).isZero();
     assertThat(incident.path("rto_ms").isNumber()).isTrue();
-    List<String> phases = new ArrayList<>();
-    incident.path("phases").forEach(phase -> phases.add(phase.path("phase").asText()));
-    assertThat(phases)
+    assertThat(incident.path("phases").findValuesAsText("phase"))
         .containsSubsequence("ORDERED", "QUIESCED", "FENCED", "PROMOTED", "WRITABLE", "PUBLISHED");
   }
 
@@ -271,12 +266,6 @@ final class OrderedSwitchoverIT {
     JsonNode operation = system.dashboard().client().get("/api/v1/operations/" + id);
     boolean unfinished = List.of("WAITING", "RUNNING").contains(operation.path("state").asText());
     return unfinished ? Optional.empty() : Optional.of(operation);
-  }
-
-  private static List<String> steps(JsonNode operation) {
-    List<String> steps = new ArrayList<>();
-    operation.path("steps").forEach(step -> steps.add(step.path("step").asText()));
-    return steps;
   }
 
   private static boolean isWritingTo(LabWriter writer, LabNode node) {

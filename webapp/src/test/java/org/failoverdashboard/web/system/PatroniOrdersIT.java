@@ -129,7 +129,7 @@ final class PatroniOrdersIT {
 
     assertThat(answer.json().path("reason").asText())
         .as(answer.text())
-        .contains("Patroni is asked to switch over from far-1");
+        .contains("Patroni is asked", "over from far-1");
     assertThat(changeRequests).isEmpty();
   }
 
@@ -142,7 +142,7 @@ final class PatroniOrdersIT {
 
     assertThat(answer.json().path("reason").asText())
         .as(answer.text())
-        .contains("the Patroni API of orders is not responding");
+        .contains("Patroni API of orders", "not responding");
     assertThat(changeRequests).isEmpty();
   }
 

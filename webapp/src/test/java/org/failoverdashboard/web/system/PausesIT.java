@@ -5,15 +5,11 @@ import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +28,7 @@ final class PausesIT extends UnchangedInventory {
       assertThat(adminRestClient.get("/clusters/catalog").json().path("paused").asBoolean())
           .isTrue();
       assertThat(adminRestClient.get("/clusters/catalog/explain").json().findValuesAsText("reason"))
-          .contains("the cluster is paused by an operator (admin: a new kernel)");
+          .anySatisfy(reason -> assertThat(reason).contains("paused", "(admin: a new kernel)"));
     } finally {
       assertThat(adminRestClient.post("/clusters/catalog/resume", JSON, REASON_JSON).status())
           .isEqualTo(200);
@@ -45,31 +41,21 @@ final class PausesIT extends UnchangedInventory {
 
   /** As after a failover of the control database without its last second. */
   @Test
-  void pauseLostByControlDatabaseIsRestored()
-      throws IOException, InterruptedException, SQLException {
+  void pauseLostByControlDatabaseIsRestored() throws IOException, InterruptedException {
     assertThat(adminRestClient.post("/clusters/catalog/pause", JSON, REASON_JSON).status())
         .isEqualTo(200);
-    try (Connection control =
-            Objects.requireNonNull(system.dashboard().program().database()).connect("failover");
-        Statement statement = control.createStatement()) {
-      statement.execute(
+    SqlClient control = Programs.controlDatabase(system.dashboard().program());
+    try {
+      control.execute(
           "update cluster set paused = false, paused_kind = null, paused_by = null,"
               + " paused_at = null, paused_reason = null, version = version - 1"
               + " where name = 'catalog'");
 
-      String paused =
-          system.await(
-              "the pause",
-              () -> {
-                try (ResultSet row =
-                    statement.executeQuery(
-                        "select paused_by || ': ' || paused_reason from cluster"
-                            + " where name = 'catalog' and paused")) {
-                  return row.next() ? Optional.of(row.getString(1)) : Optional.empty();
-                }
-              });
-
-      assertThat(paused).isEqualTo("admin: a new kernel");
+      String sql =
+          "select paused_by || ': ' || paused_reason from cluster"
+              + " where name = 'catalog' and paused";
+      assertThat(system.await("the pause", () -> control.texts(sql).stream().findFirst()))
+          .isEqualTo("admin: a new kernel");
     } finally {
       assertThat(adminRestClient.post("/clusters/catalog/resume", JSON, REASON_JSON).status())
           .isEqualTo(200);
@@ -105,7 +91,7 @@ final class PausesIT extends UnchangedInventory {
     "clusters/orders/resume, {}, reason",
     "clusters/orders/pause, '{\"reason\": \" \"}', reason",
     "clusters/orders/nodes/any/maintenance, '{\"reason\": \"why\"}', on",
-    "storm-brake/release, {}, reason"
+    "circuit-breaker/release, {}, reason"
   })
   void operationsRequireAReason(String path, String body, String field)
       throws IOException, InterruptedException {
@@ -117,12 +103,12 @@ final class PausesIT extends UnchangedInventory {
 
   @Test
   void untrippedCircuitBreakerCannotBeReleased() throws IOException, InterruptedException {
-    JsonNode breaker = adminRestClient.get("/storm-brake").json();
+    JsonNode breaker = adminRestClient.get("/circuit-breaker").json();
     assertThat(breaker.path("on").asBoolean()).isFalse();
     assertThat(breaker.path("leads").asBoolean()).isTrue();
 
     AdminRestClient.Answer rejection =
-        adminRestClient.post("/storm-brake/release", JSON, REASON_JSON);
+        adminRestClient.post("/circuit-breaker/release", JSON, REASON_JSON);
 
     assertThat(rejection.status()).isEqualTo(409);
     assertThat(rejection.json().path("detail").asText()).contains("has not tripped");

@@ -9,12 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.fixtures.Eventually;
-import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabDashboard;
@@ -46,21 +44,39 @@ public final class RunningSystem {
 
   private static volatile boolean started;
 
+  private final Deployment deployment = Deployment.temporary(Programs.REPOSITORY);
+  private final Path directory = deployment.directory();
+  private final WebhookInbox inbox = WebhookInbox.open();
+  private final int agentPort = Deployment.freePort();
   private final LabDashboard dashboard;
   private final String initialInventory;
-  private final Path directory;
-  private final WebhookInbox inbox;
-  private final int agentPort;
-  private final Time time;
 
-  private RunningSystem(
-      LabDashboard dashboard, Path directory, WebhookInbox inbox, int agentPort, Time time) {
-    this.dashboard = dashboard;
-    this.directory = directory;
-    this.inbox = inbox;
-    this.agentPort = agentPort;
-    this.time = time;
-    this.initialInventory = inventory();
+  private RunningSystem() {
+    dashboard =
+        deployment.startLab(
+            Map.of(
+                "FAILOVER_WEBHOOK_URL",
+                inbox.address().toString(),
+                "FAILOVER_AGENT_PORT",
+                Integer.toString(agentPort),
+                "FAILOVER_PASSWORD_ITERATIONS",
+                "1000",
+                "FAILOVER_INSTANCE_REGION",
+                HOME_REGION,
+                "FAILOVER_REDIS_REGION",
+                HOME_REGION),
+            List.of(
+                LabSpec.synchronous(
+                    "orders",
+                    directory.resolve("orders"),
+                    HOME_REGION,
+                    "us-east-1",
+                    "ap-southeast-2"),
+                LabSpec.asynchronous(
+                    "catalog", directory.resolve("catalog"), "eu-west-1", "us-west-2")),
+            Programs::withoutCoolDown);
+    initialInventory = inventory();
+    started = true;
   }
 
   /** Empty until a test has used the system. */
@@ -86,7 +102,7 @@ public final class RunningSystem {
 
   /** Holds the one there is; initialised when the first test asks. */
   private static final class Holder {
-    private static final RunningSystem SYSTEM = start();
+    private static final RunningSystem SYSTEM = new RunningSystem();
   }
 
   public static RunningSystem get() {
@@ -223,7 +239,7 @@ public final class RunningSystem {
   }
 
   public Time time() {
-    return time;
+    return deployment.time();
   }
 
   /** Waits until there is what the question asks for, at most a minute. */
@@ -236,42 +252,6 @@ public final class RunningSystem {
   public <X extends Exception> void awaitCondition(
       String description, Eventually.Query<Boolean, X> condition) throws X {
     Eventually.holds(description, condition);
-  }
-
-  private static RunningSystem start() {
-    Time time = new SystemTime();
-    Path directory = TempDirectories.passable("failover-system");
-    WebhookInbox inbox = WebhookInbox.open();
-    int agentPort = PortAllocator.shared().next();
-    LabDashboard.Options options =
-        Programs.labOptions(
-            directory,
-            Map.of(
-                "FAILOVER_WEBHOOK_URL",
-                inbox.address().toString(),
-                "FAILOVER_AGENT_PORT",
-                Integer.toString(agentPort),
-                "FAILOVER_PASSWORD_ITERATIONS",
-                "1000",
-                "FAILOVER_OBSERVER_REGION",
-                HOME_REGION,
-                "FAILOVER_REDIS_REGION",
-                HOME_REGION));
-    List<LabSpec> specs =
-        List.of(
-            LabSpec.synchronous(
-                "orders", directory.resolve("orders"), HOME_REGION, "us-east-1", "ap-southeast-2"),
-            LabSpec.asynchronous(
-                "catalog", directory.resolve("catalog"), "eu-west-1", "us-west-2"));
-    LabDashboard dashboard = LabDashboard.start(options, specs, Programs::withoutCoolDown, time);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(dashboard, directory)));
-    started = true;
-    return new RunningSystem(dashboard, directory, inbox, agentPort, time);
-  }
-
-  private static void shutDown(LabDashboard dashboard, Path directory) {
-    dashboard.close();
-    TempDirectories.delete(directory);
   }
 
   /**

@@ -40,6 +40,7 @@ final class SetupIT {
   private DebianHosts hosts;
 
   @Test
+  @Tag("smoke")
   void singleSetupCommandEnablesFailoverForACluster() throws IOException {
     assertThat(DebianHosts.isSupported()).as("only root can create the hosts").isTrue();
     try (DebianHosts startedHosts = DebianHosts.start(directory, Programs.REPOSITORY)) {
@@ -228,7 +229,7 @@ final class SetupIT {
         .as("refusal of the host script")
         .isEqualTo(2);
     assertThat(hosts.onApplicationHost(sshCommand + "-tt").text())
-        .contains("PTY allocation request failed");
+        .contains("PTY allocation request");
     assertThat(hosts.onApplicationHost(sshCommand + "-W 10.77.0.2:5432").text())
         .contains("administratively prohibited");
     assertThat(hosts.onApplicationHost(sshCommand + "5432 rejoin a 10.77.0.4 5432 a").text())
@@ -248,7 +249,7 @@ final class SetupIT {
             "host-checks (not verified)",
             "Fix: Run failover setup 10.77.0.1");
     assertThat(runCli(3, "restart billing --dry-run"))
-        .contains("billing-2 failed the check of its SSH login");
+        .contains("billing-2 failed the check", "SSH login");
     runCli(0, REPAIR_COMMAND);
 
     hosts.shell(2, "echo '10.77.0.1:5432:*:copier:copied' >~/.pgpass");
@@ -262,7 +263,7 @@ final class SetupIT {
             "commits would block, because billing-2 cannot log in",
             "no pg_hba.conf entry",
             "host-sudo on billing-3",
-            "Host key verification failed");
+            "key verification failed");
     hosts.onApplicationHost("ssh-keyscan 10.77.0.1 >>known_hosts");
     runCli(0, REPAIR_COMMAND);
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -121,8 +122,9 @@ class CsvServerListTest {
         "cluster,host,remark    | a,db1,\"19 in | (line 2) has an unclosed quote",
         "cluster,host,password  | a,db1,p,q     | (line 2) has more cells than the header",
         "cluster,host,password, | a,db1,p,q     | (line 2) has more cells than the header",
-        "cluster,host,password  | a,db1,\"p\"q  | password: (line 2) continues after its closing",
-        "cluster,host,password  | a,db1,\"p\"q\" | password: (line 2) continues after its closing",
+        "cluster,host,password  | a,db1,\"p\"q  | (line 2) has an unclosed quote, or text outside",
+        "cluster,host,password  | a,db1,\"p\"q\" | (line 2) has an unclosed quote, or text outside",
+        "cluster,host,password  | a,db1,\u00a0\"p\" | password: (line 2) has an unclosed quote, or",
         "cluster,host,password  | a,db1,\u201cp\u201d | password: (line 2) is in typographic quotes",
         "cluster,host           | ,             | There is no server below the headers",
         "cluster,host,latitude  | a,db1,north   | (line 2) must be degrees"
@@ -131,6 +133,12 @@ class CsvServerListTest {
     assertThatThrownBy(() -> read(headers + "\n" + row))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining(expectedMessage);
+  }
+
+  @Test
+  void lineNumbersCountTheLinesOfQuotedValues() {
+    assertThatThrownBy(() -> read("cluster,host,note\na,x,\"1\n2\"\n\n,y,"))
+        .hasMessage("cluster: (line 5) is missing");
   }
 
   @Test
@@ -322,13 +330,14 @@ class CsvServerListTest {
         .hasMessageContaining("region: (line 4) 'fra' has other coordinates in line 2");
   }
 
-  private static String savedInLegacyCodePage(String text) {
+  private static String savedInLegacyCodePage(String text) throws IOException {
     return DocumentDecoder.of(text.getBytes(ISO_8859_1));
   }
 
   @Test
-  void acceptsAnythingInTitleAndRemarks() {
-    String list = "Server M\u00fcnchen;;\r\nCluster;Note;Host\r\nbilling;\"B\" Caf\u00e9;db1\r\n";
+  void acceptsLegacyCodePageInTitleAndRemarks() throws IOException {
+    String list =
+        "Server M\u00fcnchen;;\r\nCluster;Note;Host\r\nbilling;Rack \"B\" Caf\u00e9;db1\r\n";
 
     assertThat(billingNodes(savedInLegacyCodePage(list)))
         .extracting(NodeForm::host)

@@ -23,9 +23,15 @@ class DocumentDecoderTest {
 
   @ParameterizedTest
   @MethodSource("encodings")
-  void decodesEverySupportedEncoding(Charset encoding) {
-    assertThat(DocumentDecoder.of(TEXT.getBytes(encoding))).isEqualTo(TEXT);
+  void decodesEverySupportedEncoding(Charset encoding) throws IOException {
     assertThat(DocumentDecoder.of(("\uFEFF" + TEXT).getBytes(encoding))).isEqualTo(TEXT);
+  }
+
+  @Test
+  void onlyUtf8NeedsNoByteOrderMark() throws IOException {
+    assertThat(DocumentDecoder.of(TEXT.getBytes(UTF_8))).isEqualTo(TEXT);
+    assertThatThrownBy(() -> DocumentDecoder.of(TEXT.getBytes(UTF_16LE)))
+        .hasMessageContainingAll("UTF-16 without a byte-order mark", "in UTF-8");
   }
 
   @Test
@@ -43,14 +49,7 @@ class DocumentDecoderTest {
   }
 
   @Test
-  void stripsCodeFencesAndKeepsLineNumbers() {
-    assertThat(DocumentDecoder.of(("```yaml\r\n" + TEXT + "```\n").getBytes(UTF_8)))
-        .isEqualTo("\r\n" + TEXT + "\n");
-    assertThat(DocumentDecoder.unfenced("name: '```'\n```\n")).isEqualTo("name: '```'\n```\n");
-  }
-
-  @Test
-  void emptyInputDecodesToEmptyText() {
+  void emptyInputDecodesToEmptyText() throws IOException {
     assertThat(DocumentDecoder.of(new byte[0])).isEmpty();
   }
 }

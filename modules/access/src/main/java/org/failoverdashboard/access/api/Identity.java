@@ -34,7 +34,7 @@ public record Identity(
     grants = List.copyOf(grants);
   }
 
-  public static Identity person(
+  public static Identity user(
       String name, List<RoleGrant> grants, boolean mustChangePassword, long stamp) {
     return new Identity(PERSON_KIND, name, grants, mustChangePassword, stamp, null, null);
   }
@@ -59,13 +59,13 @@ public record Identity(
     return kind.equals(API_KEY_KIND) && ApiKey.NO_EXPIRY.equals(until);
   }
 
-  public boolean isPerson() {
+  public boolean isUser() {
     return kind.equals(PERSON_KIND);
   }
 
   /** Returns the principal name. Usernames contain no colon, so users and keys cannot collide. */
   public String principal() {
-    return isPerson() ? name : API_KEY_KIND + ":" + name;
+    return isUser() ? name : API_KEY_KIND + ":" + name;
   }
 
   public Actor actor() {

@@ -9,4 +9,4 @@ import java.util.UUID;
  * @param stamp the user's credential version at sign-in; the session ends when that changes
  * @param ends the latest possible expiry
  */
-public record Session(UUID id, String person, long stamp, Instant ends) {}
+public record Session(UUID id, String user, long stamp, Instant ends) {}

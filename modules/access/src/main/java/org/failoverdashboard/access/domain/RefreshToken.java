@@ -2,16 +2,15 @@ package org.failoverdashboard.access.domain;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import org.failoverdashboard.access.api.SessionRenewal;
+import org.failoverdashboard.common.secrets.Sha256;
 
 /**
  * A single-use token that renews a session: 256 secret bits and an HMAC tag. The tag rejects forged
@@ -23,7 +22,6 @@ import org.failoverdashboard.access.api.SessionRenewal;
  * @param text the complete token
  */
 public record RefreshToken(String text) {
-  private static final String MAC_ALGORITHM = "HmacSHA256";
   private static final int SECRET_BYTES = 32;
   private static final int TAG_BYTES = 16;
   private static final Pattern TOKEN_PATTERN =
@@ -48,7 +46,7 @@ public record RefreshToken(String text) {
 
   /** Derives the successor. */
   public RefreshToken next(SecretKey key) {
-    return fromSecret(encodeBase64(computeMac("next " + text, key)), key);
+    return fromSecret(encodeBase64(Sha256.hmac(key.getEncoded(), "next " + text)), key);
   }
 
   /** Returns the hash that is stored. */
@@ -57,19 +55,8 @@ public record RefreshToken(String text) {
   }
 
   private static RefreshToken fromSecret(String secret, SecretKey key) {
-    byte[] tag = Arrays.copyOf(computeMac("tag " + secret, key), TAG_BYTES);
+    byte[] tag = Arrays.copyOf(Sha256.hmac(key.getEncoded(), "tag " + secret), TAG_BYTES);
     return new RefreshToken(secret + "." + encodeBase64(tag));
-  }
-
-  private static byte[] computeMac(String text, SecretKey key) {
-    try {
-      Mac mac = Mac.getInstance(MAC_ALGORITHM);
-      mac.init(key);
-      return mac.doFinal(text.getBytes(US_ASCII));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(
-          "This Java runtime does not support " + MAC_ALGORITHM + ".", e);
-    }
   }
 
   private static String encodeBase64(byte[] bytes) {

@@ -38,7 +38,7 @@ public record UserAccount(
   }
 
   public Identity identity() {
-    return Identity.person(name, grants, mustChange, stamp);
+    return Identity.user(name, grants, mustChange, stamp);
   }
 
   public User toUser() {

@@ -97,7 +97,7 @@ final class AccountCache implements IdentityResolver {
 
   @Override
   public boolean isPasswordExpired(Identity identity) {
-    return identity.isPerson()
+    return identity.isUser()
         && accounts.find(identity.name()).filter(user -> user.expired(time.now())).isPresent();
   }
 
@@ -116,7 +116,7 @@ final class AccountCache implements IdentityResolver {
 
   @Override
   public Optional<Identity> revalidate(Identity identity) {
-    return identity.isPerson()
+    return identity.isUser()
         ? current(identity.name(), identity.stamp()).filter(_ -> !isExpiredOrRevoked(identity))
         : keys.revalidate(identity);
   }

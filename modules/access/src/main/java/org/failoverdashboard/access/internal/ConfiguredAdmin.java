@@ -1,15 +1,11 @@
 package org.failoverdashboard.access.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.util.List;
-import javax.crypto.KDF;
-import javax.crypto.spec.HKDFParameterSpec;
 import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.domain.UserAccount;
+import org.failoverdashboard.common.secrets.Sha256;
 
 /**
  * Builds the account of the administrator whose password is set in the configuration. The account
@@ -47,15 +43,7 @@ final class ConfiguredAdmin {
    * HKDF (RFC 5869) is keyed, so the stamp cannot be used to guess passwords without the secret.
    */
   private static long deriveStamp(String password, byte[] secret) {
-    var parameters =
-        HKDFParameterSpec.ofExtract()
-            .addIKM(secret)
-            .thenExpand((HKDF_LABEL + password).getBytes(UTF_8), Long.BYTES);
-    try {
-      byte[] derivedBytes = KDF.getInstance("HKDF-SHA256").deriveData(parameters);
-      return ByteBuffer.wrap(derivedBytes).getLong() >>> UNUSED_BITS;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("This Java runtime does not support HKDF-SHA256.", e);
-    }
+    byte[] derivedBytes = Sha256.deriveKey(secret, HKDF_LABEL + password, Long.BYTES);
+    return ByteBuffer.wrap(derivedBytes).getLong() >>> UNUSED_BITS;
   }
 }

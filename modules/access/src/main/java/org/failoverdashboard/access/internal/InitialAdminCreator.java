@@ -42,7 +42,7 @@ final class InitialAdminCreator {
     String password = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     boolean adminCreated =
         store.createFirstUser(
-            new PersonEntity(
+            new UserEntity(
                 idGenerator.next(),
                 NAME,
                 hasher.hash(password),

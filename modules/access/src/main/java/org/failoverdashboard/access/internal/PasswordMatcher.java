@@ -2,15 +2,12 @@ package org.failoverdashboard.access.internal;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.BiPredicate;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.failoverdashboard.access.domain.UserAccount;
+import org.failoverdashboard.common.secrets.Sha256;
 
 /**
  * Checks a password against an account.
@@ -22,11 +19,10 @@ import org.failoverdashboard.access.domain.UserAccount;
 final class PasswordMatcher {
   private static final Duration CACHE_TTL = Duration.ofMinutes(5);
   private static final int MAX_CACHE_SIZE = 1_000;
-  private static final String MAC_ALGORITHM = "HmacSHA256";
 
   private final BiPredicate<String, String> hashVerifier;
   private final String dummyHash;
-  private final SecretKeySpec key;
+  private final byte[] key;
 
   /** The hash that was matched, by the digest of name and password. */
   private final Cache<String, String> verifiedCache =
@@ -39,7 +35,7 @@ final class PasswordMatcher {
    */
   PasswordMatcher(String dummyHash, BiPredicate<String, String> hashVerifier, byte[] random) {
     this.hashVerifier = hashVerifier;
-    this.key = new SecretKeySpec(random, MAC_ALGORITHM);
+    this.key = random.clone();
     this.dummyHash = dummyHash;
   }
 
@@ -61,15 +57,6 @@ final class PasswordMatcher {
   }
 
   private String digest(String name, String password) {
-    try {
-      Mac mac = Mac.getInstance(MAC_ALGORITHM);
-      mac.init(key);
-      mac.update(name.getBytes(StandardCharsets.UTF_8));
-      mac.update((byte) 0);
-      return HexFormat.of().formatHex(mac.doFinal(password.getBytes(StandardCharsets.UTF_8)));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(
-          "This Java runtime does not support " + MAC_ALGORITHM + ".", e);
-    }
+    return HexFormat.of().formatHex(Sha256.hmac(key, name + '\0' + password));
   }
 }

@@ -79,7 +79,7 @@ public class StoredExternalUserService implements ExternalUserService {
   private void recordEvent(String type, String name, String description, ExternalUser user) {
     events.record(
         type,
-        Actor.person(name),
+        Actor.user(name),
         name + description + " (identity provider: " + user.issuer() + ")",
         Map.of(
             "person",

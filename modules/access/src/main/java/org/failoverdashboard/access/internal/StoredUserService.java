@@ -53,8 +53,8 @@ public class StoredUserService implements UserService {
     rejectIfConfiguredAdmin(name, "is taken by the administrator defined in the configuration");
     String passwordHash = hasher.hash(String.valueOf(form.password()));
     Instant now = time.now();
-    PersonEntity person =
-        new PersonEntity(
+    UserEntity person =
+        new UserEntity(
             idGenerator.next(), name, passwordHash, UserFormValidator.grants(form.grants()), now);
     person.assignTemporaryPassword(passwordHash, passwordPolicy.ends(now));
     writeAndRefresh(() ->
@@ -142,12 +142,12 @@ public class StoredUserService implements UserService {
           return true;
         },
         "access.password.changed",
-        Actor.person(name),
+        Actor.user(name),
         name + " changed their password");
   }
 
   private void updateUser(
-      String name, Predicate<PersonEntity> change, String type, Actor actor, String reason) {
+      String name, Predicate<UserEntity> change, String type, Actor actor, String reason) {
     writeAndRefresh(() ->
         store.update(
             name,

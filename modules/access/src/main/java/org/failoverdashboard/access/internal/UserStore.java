@@ -32,11 +32,11 @@ public class UserStore {
   private EntityManager entityManager;
 
   List<UserAccount> findAll() {
-    return findAllRows().stream().map(PersonEntity::toAccount).toList();
+    return findAllRows().stream().map(UserEntity::toAccount).toList();
   }
 
   /** Stores the first user; returns false if any user exists. */
-  boolean createFirstUser(PersonEntity person) {
+  boolean createFirstUser(UserEntity person) {
     acquireAdvisoryLock();
     if (!findAllRows().isEmpty()) {
       return false;
@@ -48,7 +48,7 @@ public class UserStore {
   /**
    * @throws InvalidInputException when the name is taken
    */
-  void create(PersonEntity person, Runnable eventRecorder) {
+  void create(UserEntity person, Runnable eventRecorder) {
     acquireAdvisoryLock();
     if (find(person.name()).isPresent()) {
       throw new InvalidInputException("name", "is taken");
@@ -66,12 +66,12 @@ public class UserStore {
    */
   void update(
       String name,
-      Predicate<PersonEntity> mutation,
+      Predicate<UserEntity> mutation,
       @Nullable UserAccount configuredAdmin,
       Instant now,
       Runnable eventRecorder) {
     acquireAdvisoryLock();
-    PersonEntity person =
+    UserEntity person =
         find(name)
             .orElseThrow(() -> new NotInInventoryException("There is no user called " + name));
     AdminAvailability before = UserAccounts.of(findAll(), configuredAdmin).adminAvailability(now);
@@ -109,13 +109,13 @@ public class UserStore {
   }
 
   private ExternalRegistration register(ExternalUser user, UUID id, Instant now) {
-    List<PersonEntity> existingUsers = findExternalUsers(user.issuer(), user.subject());
+    List<UserEntity> existingUsers = findExternalUsers(user.issuer(), user.subject());
     if (existingUsers.isEmpty() && user.formerSubject() != null) {
       existingUsers = findExternalUsers(user.issuer(), user.formerSubject());
     }
     if (!existingUsers.isEmpty()) {
       existingUsers.forEach(entity -> entity.updateSubject(user.subject()));
-      PersonEntity person = existingUsers.getFirst();
+      UserEntity person = existingUsers.getFirst();
       boolean grantsChanged = person.updateGrants(user.grants());
       if (person.isDisabled()) {
         return new ExternalRegistration(Outcome.DISABLED, person.name());
@@ -127,7 +127,7 @@ public class UserStore {
     if (find(user.name()).isPresent()) {
       return new ExternalRegistration(Outcome.NAME_TAKEN, user.name());
     }
-    PersonEntity person = PersonEntity.createExternal(id, user, now);
+    UserEntity person = UserEntity.createExternal(id, user, now);
     person.recordSignIn(now);
     entityManager.persist(person);
     return new ExternalRegistration(Outcome.CREATED, user.name());
@@ -141,7 +141,7 @@ public class UserStore {
    */
   boolean revokeAllPermissions(String issuer, String subject, Consumer<String> eventRecorder) {
     acquireAdvisoryLock();
-    List<PersonEntity> revokedUsers =
+    List<UserEntity> revokedUsers =
         findExternalUsers(issuer, subject).stream()
             .filter(person -> person.updateGrants(List.of()))
             .toList();
@@ -157,34 +157,34 @@ public class UserStore {
    * addresses can change. Earlier releases created one row per address: a disabled row comes first,
    * then the most recently used.
    */
-  private List<PersonEntity> findExternalUsers(String issuer, String subject) {
+  private List<UserEntity> findExternalUsers(String issuer, String subject) {
     return entityManager
         .createQuery(
-            "select p from PersonEntity p where p.subject = :subject and (p.issuer = :issuer"
+            "select p from UserEntity p where p.subject = :subject and (p.issuer = :issuer"
                 + " or (p.issuer like 'ldap%' and :issuer like 'ldap%'))"
                 + " order by p.disabled desc, p.signedInAt desc nulls last",
-            PersonEntity.class)
+            UserEntity.class)
         .setParameter("issuer", issuer)
         .setParameter("subject", subject)
         .getResultList();
   }
 
   /** Applies a change that does not affect permissions. */
-  void updateDetails(String name, Consumer<PersonEntity> mutation) {
+  void updateDetails(String name, Consumer<UserEntity> mutation) {
     find(name).ifPresent(mutation);
   }
 
-  private Optional<PersonEntity> find(String name) {
+  private Optional<UserEntity> find(String name) {
     return entityManager
-        .createQuery("select p from PersonEntity p where p.name = :name", PersonEntity.class)
+        .createQuery("select p from UserEntity p where p.name = :name", UserEntity.class)
         .setParameter("name", name)
         .getResultStream()
         .findFirst();
   }
 
-  private List<PersonEntity> findAllRows() {
+  private List<UserEntity> findAllRows() {
     return entityManager
-        .createQuery("select p from PersonEntity p order by p.name", PersonEntity.class)
+        .createQuery("select p from UserEntity p order by p.name", UserEntity.class)
         .getResultList();
   }
 

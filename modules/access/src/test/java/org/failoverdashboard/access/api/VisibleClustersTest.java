@@ -69,11 +69,11 @@ class VisibleClustersTest {
   private static VisibleClusters visibleClusters(Set<Role> roles, String... grants) {
     List<RoleGrant> roleGrants =
         Arrays.stream(grants).map(grant -> RoleGrant.parse(grant).orElseThrow()).toList();
-    return Identity.person("jane", roleGrants, false, 0).clustersWithAnyRole(roles);
+    return Identity.user("jane", roleGrants, false, 0).clustersWithAnyRole(roles);
   }
 
   private static DomainEvent event(String stream) {
     return new DomainEvent(
-        new UUID(0, 1), stream, "x", Instant.EPOCH, Actor.person("ann"), null, "", Map.of());
+        new UUID(0, 1), stream, "x", Instant.EPOCH, Actor.user("ann"), null, "", Map.of());
   }
 }

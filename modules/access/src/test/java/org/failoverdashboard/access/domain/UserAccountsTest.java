@@ -76,18 +76,14 @@ class UserAccountsTest {
     UserAccount second = admin("second", null);
     UserAccount temporaryAdmin = admin("given", SOON);
 
-    assertThat(
-            UserAccounts.of(List.of(first, temporaryAdmin), null)
-                .isLastPermanentAdmin("first", NOW))
-        .isTrue();
-    assertThat(
-            UserAccounts.of(List.of(first, temporaryAdmin), null)
-                .isLastPermanentAdmin("given", NOW))
-        .isFalse();
-    assertThat(UserAccounts.of(List.of(first, second), null).isLastPermanentAdmin("first", NOW))
-        .isFalse();
-    assertThat(UserAccounts.of(List.of(temporaryAdmin), null).isLastPermanentAdmin("given", NOW))
-        .isFalse();
+    assertThat(isLastPermanentAdmin("first", first, temporaryAdmin)).isTrue();
+    assertThat(isLastPermanentAdmin("given", first, temporaryAdmin)).isFalse();
+    assertThat(isLastPermanentAdmin("first", first, second)).isFalse();
+    assertThat(isLastPermanentAdmin("given", temporaryAdmin)).isFalse();
+  }
+
+  private static boolean isLastPermanentAdmin(String name, UserAccount... accounts) {
+    return UserAccounts.of(List.of(accounts), null).isLastPermanentAdmin(name, NOW);
   }
 
   private static AdminAvailability adminAvailability(UserAccount... accounts) {

@@ -1,6 +1,7 @@
 package org.failoverdashboard.access.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class AccountCacheTest {
-  private static final String DUMMY_HASH = "hash that nobody has";
+  private static final String DUMMY_HASH = "hash of no account";
 
   private final List<UserAccount> storedAccounts = new ArrayList<>();
   private final List<String> comparedHashes = new ArrayList<>();
@@ -186,20 +187,9 @@ class AccountCacheTest {
 
   @Test
   void externalUserHasNoPassword() {
-    UserAccount externalAccount =
-        new UserAccount(
-            "jane~company",
-            "",
-            List.of(RoleGrant.everywhere(Role.ADMIN)),
-            false,
-            false,
-            false,
-            "https://sso.example.com",
-            1,
-            null,
-            null,
-            null);
-    storedAccounts.add(externalAccount);
+    UserAccount admin = with(account("jane~company", "", false, 1), UserAccount::hash, "");
+    admin = with(admin, UserAccount::grants, List.of(RoleGrant.everywhere(Role.ADMIN)));
+    storedAccounts.add(with(admin, UserAccount::issuer, "https://sso.example.com"));
     AccountCache accountCache = createCache(null);
 
     assertThat(accountCache.byPassword("jane~company", "")).isEmpty();
@@ -224,20 +214,9 @@ class AccountCacheTest {
         .contains(false);
   }
 
-  private static UserAccount accountWithTemporaryPassword(
-      String name, @Nullable Instant expiresAt) {
-    return new UserAccount(
-        name,
-        "hash of one",
-        List.of(RoleGrant.everywhere(Role.ADMIN)),
-        true,
-        false,
-        false,
-        null,
-        0,
-        expiresAt,
-        null,
-        null);
+  private static UserAccount accountWithTemporaryPassword(String name, Instant expiresAt) {
+    UserAccount account = with(account(name, "one", false, 0), UserAccount::mustChange, true);
+    return with(account, UserAccount::passwordEndsAt, expiresAt);
   }
 
   private static UserAccount account(String name, String password, boolean disabled, long stamp) {

@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.failoverdashboard.alerting.domain.AlertDescriber;
-import org.failoverdashboard.alerting.domain.AlertRules;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +37,11 @@ public record Alert(
     Instant openedAt,
     @Nullable Acknowledged acknowledged,
     @Nullable Instant resolvedAt,
-    List<DeliveryRecord> told,
+    @JsonProperty("told") List<DeliveryRecord> told,
     List<AffectedCluster> clusters,
     @Nullable UUID incident,
-    @Nullable AlertOutcome outcome) {
+    @Nullable AlertOutcome outcome,
+    @Nullable String remedy) {
 
   /** Records which user acknowledged an alert, when and why. */
   public record Acknowledged(String by, Instant at, String reason) {}
@@ -70,7 +69,7 @@ public record Alert(
     clusters = List.copyOf(clusters);
   }
 
-  /** Creates an alert without affected clusters, incident or outcome. */
+  /** Creates an alert without affected clusters, incident, outcome or remedy. */
   public Alert(
       UUID id,
       String subject,
@@ -99,6 +98,7 @@ public record Alert(
         deliveries,
         List.of(),
         null,
+        null,
         null);
   }
 
@@ -106,12 +106,6 @@ public record Alert(
   @JsonProperty
   public String key() {
     return subject + "/" + kind;
-  }
-
-  /** Returns the recommended action, or null if this version does not know the alert kind. */
-  @JsonProperty
-  public @Nullable String remedy() {
-    return AlertRules.remedy(kind).orElse(null);
   }
 
   /** Returns the latest known state, with its effect on writes and data. */
@@ -193,7 +187,8 @@ public record Alert(
         told,
         newClusters,
         newIncident,
-        newOutcome);
+        newOutcome,
+        remedy);
   }
 
   public Alert withOutcome(AlertOutcome newOutcome) {
@@ -232,7 +227,8 @@ public record Alert(
             .toList(),
         List.of(),
         incident,
-        null);
+        null,
+        remedy);
   }
 
   /** Returns a copy with the given notification records. */
@@ -252,7 +248,8 @@ public record Alert(
         newDeliveries,
         clusters,
         incident,
-        outcome);
+        outcome,
+        remedy);
   }
 
   /** Returns a copy that was resolved at the given time. */
@@ -272,7 +269,8 @@ public record Alert(
         told,
         clusters,
         incident,
-        outcome);
+        outcome,
+        remedy);
   }
 
   public Optional<DeliveryRecord> deliveryTo(String channel) {

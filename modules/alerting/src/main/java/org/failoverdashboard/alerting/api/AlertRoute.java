@@ -1,6 +1,7 @@
 package org.failoverdashboard.alerting.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record AlertRoute(
     @Nullable AlertScope matching,
     List<String> channels,
-    boolean goOn,
+    @JsonProperty("go_on") boolean goOn,
     @Nullable Integer repeatMinutes,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer escalateMinutes,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> escalateTo) {

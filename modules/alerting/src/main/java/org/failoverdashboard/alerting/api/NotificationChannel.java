@@ -1,6 +1,7 @@
 package org.failoverdashboard.alerting.api;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ public record NotificationChannel(
     ChannelType type,
     String shown,
     Instant createdAt,
-    @Nullable Instant toldAt,
+    @JsonProperty("told_at") @Nullable Instant lastDeliveryAt,
     int failures,
     @Nullable String trouble,
     @Nullable Instant nextTryAt) {}

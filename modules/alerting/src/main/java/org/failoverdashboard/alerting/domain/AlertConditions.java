@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 
@@ -15,8 +14,6 @@ final class AlertConditions {
 
   static final Duration ONE_MINUTE = Duration.ofMinutes(1);
   static final Duration FIVE_MINUTES = Duration.ofMinutes(5);
-
-  private static final int MAX_LISTED_NAMES = 12;
 
   private AlertConditions() {}
 
@@ -38,13 +35,5 @@ final class AlertConditions {
   static Function<AlertFacts, Stream<AlertMatch>> matchClusters(
       Function<ClusterAlertFacts, Optional<AlertMatch>> matcher) {
     return facts -> facts.clusters().stream().flatMap(cluster -> matcher.apply(cluster).stream());
-  }
-
-  /** Joins names, truncated to fit a phone notification. */
-  static String abbreviate(List<String> names) {
-    String listedNames = names.stream().limit(MAX_LISTED_NAMES).collect(Collectors.joining(", "));
-    return names.size() > MAX_LISTED_NAMES
-        ? listedNames + " and " + (names.size() - MAX_LISTED_NAMES) + " more"
-        : listedNames;
   }
 }

@@ -226,7 +226,8 @@ public final class AlertEvaluator {
             List.of(),
             hit.clusters(),
             hit.incident(),
-            null);
+            null,
+            kind.remedy());
       }
     }
 

@@ -134,7 +134,8 @@ final class AlertRecovery {
     boolean delivered =
         facts.channels().stream()
             .filter(it -> alert.subject().equals("channel " + it.name()))
-            .anyMatch(it -> it.toldAt() != null && it.toldAt().isAfter(alert.openedAt()));
+            .anyMatch(
+                it -> it.lastDeliveryAt() != null && it.lastDeliveryAt().isAfter(alert.openedAt()));
     return delivered
         ? recovered("A notification reached " + alert.subject())
         : closed("No failed notification to %s is pending".formatted(alert.subject()));

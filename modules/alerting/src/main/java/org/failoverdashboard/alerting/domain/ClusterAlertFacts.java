@@ -45,16 +45,6 @@ public record ClusterAlertFacts(
     boolean fencingOnTime,
     List<TrackedDependent> dependents,
     Set<UUID> clearedIncidents) {
-  /** Creates the facts of a cluster without a returned primary or dependents. */
-  public ClusterAlertFacts(
-      ClusterView view,
-      @Nullable Readiness readiness,
-      List<Incident> incidents,
-      @Nullable LatencyBaseline usual,
-      @Nullable Duration commit,
-      List<Incident> unfinished) {
-    this(view, readiness, incidents, usual, commit, unfinished, false, List.of(), Set.of());
-  }
 
   public ClusterAlertFacts {
     incidents = List.copyOf(incidents);

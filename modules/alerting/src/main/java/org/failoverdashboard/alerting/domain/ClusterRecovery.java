@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.AlertDescriber;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.core.api.WalRemovalForecast;
@@ -70,7 +71,7 @@ record ClusterRecovery(Alert alert, ClusterAlertFacts cluster, AlertFacts facts)
           SlotAlerts.WAL_LOST ->
           streaming(
               namedStandbys(),
-              "Replication is restored on " + AlertConditions.abbreviate(namedStandbys().toList()));
+              "Replication is restored on " + AlertDescriber.abbreviate(namedStandbys().toList()));
       case StandbyAlerts.LAG -> streaming(namedStandbys(), "Replay lag is within its limits");
       case SlotAlerts.WAL_AT_RISK -> retention();
       case SlotAlerts.RETAINS_WAL -> passed("The slot is in use, dropped or within the limit");

@@ -9,6 +9,7 @@ import static org.failoverdashboard.alerting.domain.AlertRules.DATABASE_UNAVAILA
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.AlertDescriber;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 
 /** Alerts about Failover Dashboard itself and its dependencies. */
@@ -101,7 +102,7 @@ final class InstanceAlerts {
                               "fleet",
                               null,
                               "Periodic work has stalled on the leader instance: "
-                                  + AlertConditions.abbreviate(facts.stalledTasks())))),
+                                  + AlertDescriber.abbreviate(facts.stalledTasks())))),
           new AlertRule(
               "redis-away",
               WARNING,

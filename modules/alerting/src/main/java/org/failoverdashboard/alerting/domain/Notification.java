@@ -7,6 +7,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.AlertDescriber;
 import org.failoverdashboard.alerting.api.Severity;
 
 /**
@@ -22,7 +23,7 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
     /** Writes have resumed in a cluster, and alerts are still open. */
     UPDATED,
     STILL_OPEN,
-    IN_HAND,
+    ACKNOWLEDGED,
     OVER
   }
 
@@ -111,7 +112,7 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
         switch (occasion) {
           case BEGUN -> severity() == Severity.CRITICAL ? "Critical: " : "Warning: ";
           case STILL_OPEN -> "Still open: ";
-          case IN_HAND -> "Acknowledged: ";
+          case ACKNOWLEDGED -> "Acknowledged: ";
           case UPDATED -> "Update: ";
           case OVER -> isRecovery() ? "Resolved: " : "Closed: ";
         };

@@ -214,7 +214,7 @@ public record NotificationFormatter(String root) {
   private static String pagerDutyAction(Notification notification) {
     return switch (notification.occasion()) {
       case BEGUN, UPDATED, STILL_OPEN -> "trigger";
-      case IN_HAND -> "acknowledge";
+      case ACKNOWLEDGED -> "acknowledge";
       case OVER -> "resolve";
     };
   }

@@ -254,7 +254,7 @@ public record NotificationPlanner(
       // PagerDuty keeps escalating until it receives the acknowledgment.
       return channel.type() == ChannelType.PAGERDUTY
               && !openAlerts.stream().allMatch(alert -> deliveryTo(alert, channel).inHand())
-          ? Optional.of(new Notification(notificationId, Occasion.IN_HAND, openAlerts))
+          ? Optional.of(new Notification(notificationId, Occasion.ACKNOWLEDGED, openAlerts))
           : Optional.empty();
     }
     List<Alert> unacknowledgedAlerts =
@@ -300,7 +300,7 @@ public record NotificationPlanner(
 
   /** Whether the grouping window after the last delivery has passed. */
   private boolean hasGroupWindowPassed(NotificationChannel channel) {
-    Instant lastDeliveryAt = channel.toldAt();
+    Instant lastDeliveryAt = channel.lastDeliveryAt();
     return lastDeliveryAt == null || !lastDeliveryAt.plus(GROUP_WINDOW).isAfter(now);
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.AlertDescriber;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.WalRemovalForecast;
@@ -77,7 +78,7 @@ final class SlotAlerts {
     String suffix =
         otherNodes.isEmpty()
             ? ""
-            : " Also affected: " + AlertConditions.abbreviate(otherNodes) + ".";
+            : " Also affected: " + AlertDescriber.abbreviate(otherNodes) + ".";
     return forecasts.stream()
         .findFirst()
         .map(first ->

@@ -1,10 +1,10 @@
 package org.failoverdashboard.alerting.domain;
 
+import static org.failoverdashboard.alerting.api.AlertDescriber.abbreviate;
 import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
 import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
 import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
-import static org.failoverdashboard.alerting.domain.AlertConditions.abbreviate;
 import static org.failoverdashboard.alerting.domain.AlertConditions.matchClusters;
 import static org.failoverdashboard.alerting.domain.AlertConditions.matchFindings;
 

@@ -66,28 +66,28 @@ public class AlertMonitor {
   /** A failover can start and finish between two evaluations. */
   private static final Duration RECENT_WINDOW = Duration.ofSeconds(20);
 
-  private LiveClusterViews live;
-  private MonitoringService monitoring;
-  private ReadinessService readiness;
-  private IncidentService incidentService;
-  private ChartService chartService;
-  private InstanceRegistry instanceRegistry;
-  private CircuitBreakerService circuitBreaker;
-  private ApprovalService approvalService;
-  private SwitchoverScheduler switchoverScheduler;
-  private RegionMoveService regionMoves;
-  private RedisHealth redisHealth;
-  private LoadBalancerPolls polls;
-  private EventBacklog eventBacklog;
-  private StoredAlerts alerts;
-  private ChannelService channelService;
-  private ScheduledSteps steps;
-  private LinkHealth links;
-  private DegradationService degradations;
-  private PeerViews peerViews;
-  private GroupMonitor group;
-  private DependentService dependents;
-  private Time time;
+  @Inject LiveClusterViews live;
+  @Inject MonitoringService monitoring;
+  @Inject ReadinessService readiness;
+  @Inject IncidentService incidentService;
+  @Inject ChartService chartService;
+  @Inject InstanceRegistry instanceRegistry;
+  @Inject CircuitBreakerService circuitBreaker;
+  @Inject ApprovalService approvalService;
+  @Inject SwitchoverScheduler switchoverScheduler;
+  @Inject RegionMoveService regionMoves;
+  @Inject RedisHealth redisHealth;
+  @Inject LoadBalancerPolls polls;
+  @Inject EventBacklog eventBacklog;
+  @Inject StoredAlerts alerts;
+  @Inject ChannelService channelService;
+  @Inject ScheduledSteps steps;
+  @Inject LinkHealth links;
+  @Inject DegradationService degradations;
+  @Inject PeerViews peerViews;
+  @Inject GroupMonitor group;
+  @Inject DependentService dependents;
+  @Inject Time time;
   private Map<NodeId, LatencyBaseline> baselines = Map.of();
   private @Nullable Instant baselineHour;
 
@@ -95,58 +95,6 @@ public class AlertMonitor {
   private volatile @Nullable Instant primaryLostAt;
 
   private final AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
-
-  /** For the container's proxy only. */
-  @SuppressWarnings("NullAway.Init")
-  protected AlertMonitor() {}
-
-  @Inject
-  AlertMonitor(
-      LiveClusterViews live,
-      MonitoringService monitoring,
-      ReadinessService readinessService,
-      IncidentService incidentService,
-      ChartService chartService,
-      InstanceRegistry instanceRegistry,
-      CircuitBreakerService circuitBreaker,
-      ApprovalService approvalService,
-      SwitchoverScheduler switchoverScheduler,
-      RegionMoveService regionMoves,
-      RedisHealth redisHealth,
-      LoadBalancerPolls polls,
-      EventBacklog eventBacklog,
-      StoredAlerts alerts,
-      ChannelService channelService,
-      ScheduledSteps steps,
-      LinkHealth links,
-      DegradationService degradations,
-      PeerViews peerViews,
-      GroupMonitor group,
-      DependentService dependents,
-      Time time) {
-    this.live = live;
-    this.monitoring = monitoring;
-    this.readiness = readinessService;
-    this.incidentService = incidentService;
-    this.chartService = chartService;
-    this.instanceRegistry = instanceRegistry;
-    this.circuitBreaker = circuitBreaker;
-    this.approvalService = approvalService;
-    this.switchoverScheduler = switchoverScheduler;
-    this.regionMoves = regionMoves;
-    this.redisHealth = redisHealth;
-    this.polls = polls;
-    this.eventBacklog = eventBacklog;
-    this.alerts = alerts;
-    this.channelService = channelService;
-    this.steps = steps;
-    this.links = links;
-    this.degradations = degradations;
-    this.peerViews = peerViews;
-    this.group = group;
-    this.dependents = dependents;
-    this.time = time;
-  }
 
   /** Called on the thread that records events. */
   void onIncidentChanged(@Observes IncidentChanged changed) {

@@ -18,6 +18,7 @@ import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertOutcome;
 import org.failoverdashboard.alerting.api.Severity;
+import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
@@ -186,7 +187,8 @@ final class AlertRows {
         List.of(),
         parseClusters(row.getString("clusters")),
         row.getObject("incident", UUID.class),
-        outcome == null ? null : new AlertOutcome(row.getBoolean("recovered"), outcome));
+        outcome == null ? null : new AlertOutcome(row.getBoolean("recovered"), outcome),
+        AlertRules.remedy(row.getString("kind")).orElse(null));
   }
 
   private static List<AffectedCluster> parseClusters(String json) throws SQLException {

@@ -210,7 +210,7 @@ final class ChannelRows {
       Instant now,
       Predicate<Alert> resolved)
       throws SQLException {
-    boolean acknowledged = notification.occasion() == Notification.Occasion.IN_HAND;
+    boolean acknowledged = notification.occasion() == Notification.Occasion.ACKNOWLEDGED;
     Sql.updateAll(
         connection,
         RECORD_DELIVERY_SQL,

@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +33,7 @@ import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.common.errors.ExceptionCauses;
 import org.jspecify.annotations.Nullable;
 
 /** Sends notifications by SMTP. Emails about the same notification form one thread. */
@@ -183,18 +183,11 @@ final class MailSender {
       return new DeliveryResult.Refused("The mail server rejected the message: " + firstLine(e));
     } catch (MessagingException failure) {
       return new DeliveryResult.RetryLater(
-          findSslException(failure)
+          ExceptionCauses.find(failure, SSLException.class)
               .map(DeliveryResult::untrusted)
               .orElseGet(() -> "The email could not be sent: " + firstLine(failure)),
           Duration.ZERO);
     }
-  }
-
-  private static Optional<SSLException> findSslException(Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-        .filter(SSLException.class::isInstance)
-        .map(SSLException.class::cast)
-        .findFirst();
   }
 
   /** A failure to close does not affect a message that was already accepted. */

@@ -24,6 +24,7 @@ import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.AlertRouter;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.domain.NotificationPlanner;
@@ -100,7 +101,11 @@ final class UnstoredAlerts {
               time.now(),
               null,
               null,
-              List.of()));
+              List.of(),
+              List.of(),
+              null,
+              null,
+              AlertRules.remedy(kind).orElse(null)));
     }
   }
 
@@ -183,7 +188,7 @@ final class UnstoredAlerts {
             channel.type(),
             "",
             channel.createdAt(),
-            delivered ? now : channel.toldAt(),
+            delivered ? now : channel.lastDeliveryAt(),
             failures,
             null,
             delivered ? null : now.plus(BACKOFF.delay(failures))));

@@ -22,16 +22,9 @@ class AlertConflictsTest {
     Readiness readiness =
         new Readiness(Fleets.START_TIME, 0, "orders-1", false, List.of(unmetGoal), List.of());
 
-    assertThat(
-            matchingRuleIds(
-                new ClusterAlertFacts(
-                    cluster(Kind.COMMITS_STALLED).view(),
-                    readiness,
-                    List.of(),
-                    null,
-                    null,
-                    List.of())))
-        .containsExactly("writes-stalled");
+    ClusterAlertFacts stalled =
+        Fleets.clusterFacts(cluster(Kind.COMMITS_STALLED).view(), readiness);
+    assertThat(matchingRuleIds(stalled)).containsExactly("writes-stalled");
   }
 
   @Test

@@ -81,13 +81,6 @@ class AlertCoverageTest {
 
   private static Alert alert(String kind, int second, String... nodes) {
     return Fleets.alert("orders", kind, Severity.WARNING, second)
-        .withClusters(
-            List.of(
-                new AffectedCluster(
-                    "orders",
-                    List.of(),
-                    List.of(nodes),
-                    AffectedCluster.WriteState.WORKING,
-                    AffectedCluster.LossState.NO_FAILOVER)));
+        .withClusters(List.of(Fleets.affectedOrders(AffectedCluster.WriteState.WORKING, nodes)));
   }
 }

@@ -1,6 +1,7 @@
 package org.failoverdashboard.alerting.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 import static org.failoverdashboard.monitoring.api.views.NodeState.PRIMARY;
 
 import java.time.Duration;
@@ -147,17 +148,9 @@ class AlertEvaluatorTest {
   void pausingClusterDoesNotResolveNotReadyAlert() {
     AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
     Alert openAlert = Fleets.alert("orders", "not-ready", Severity.WARNING, 0);
-    ClusterView orders =
-        Fleets.cluster("orders", Diagnosis.Kind.HEALTHY, PRIMARY, NodeState.STREAMING).view();
+    ClusterView orders = Fleets.view("orders");
     AlertFacts pausedFacts =
-        Fleets.facts(
-            new ClusterAlertFacts(
-                Fleets.pausedView(orders),
-                Readiness.NO_FINDINGS,
-                List.of(),
-                null,
-                null,
-                List.of()));
+        Fleets.facts(Fleets.clusterFacts(Fleets.pausedView(orders), Readiness.NO_FINDINGS));
 
     assertThat(resolvedAlerts(evaluator, pausedFacts, openAlert, 0)).isEmpty();
     assertThat(resolvedAlerts(evaluator, pausedFacts, openAlert, 300)).isEmpty();
@@ -178,17 +171,11 @@ class AlertEvaluatorTest {
     "slower-than-usual, PRIMARY_SUSPECTED"
   })
   void keepsAlertOpenWhilePrimaryIsUnresponsive(String kind, Diagnosis.Kind diagnosis) {
-    AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
     Alert openAlert = Fleets.alert("orders", kind, Severity.CRITICAL, 0);
     AlertFacts primaryDownFacts =
         Fleets.facts(Fleets.cluster("orders", diagnosis, NodeState.DOWN, NodeState.DOWN));
 
-    assertThat(resolvedAlerts(evaluator, primaryDownFacts, openAlert, 0)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, primaryDownFacts, openAlert, 60)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, primaryDownFacts, openAlert, 600)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), openAlert, 601)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), openAlert, 611))
-        .containsExactly(openAlert);
+    assertResolvesOnlyAfterRecovery(openAlert, primaryDownFacts);
   }
 
   /** As a standby cluster does for years. */
@@ -209,7 +196,6 @@ class AlertEvaluatorTest {
 
   @Test
   void keepsLagAlertOpenWhileStandbyIsDown() {
-    AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
     Alert lag =
         withSummary(
             Fleets.alert("orders", "lag", Severity.WARNING, 0),
@@ -217,34 +203,23 @@ class AlertEvaluatorTest {
     AlertFacts standbyDownFacts =
         Fleets.facts(Fleets.cluster("orders", Diagnosis.Kind.DEGRADED, PRIMARY, NodeState.DOWN));
 
-    assertThat(resolvedAlerts(evaluator, standbyDownFacts, lag, 0)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, standbyDownFacts, lag, 300)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, standbyDownFacts, lag, 600)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), lag, 601)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), lag, 611)).containsExactly(lag);
+    assertResolvesOnlyAfterRecovery(lag, standbyDownFacts);
   }
 
   /** By then every region is silent to this observer: it knows less, not better. */
   @Test
   void keepsRegionAlertOpenWhenAllRegionsAreLost() {
-    AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
     Alert regionAlert = Fleets.alert("region a", AlertRules.REGION_LOST, Severity.CRITICAL, 0);
     AlertFacts isolatedFacts =
         Fleets.facts(
             Fleets.cluster("orders", Diagnosis.Kind.UNKNOWN, NodeState.DOWN, NodeState.DOWN),
             Fleets.cluster("billing", Diagnosis.Kind.UNKNOWN, NodeState.DOWN, NodeState.DOWN));
 
-    assertThat(resolvedAlerts(evaluator, isolatedFacts, regionAlert, 0)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, isolatedFacts, regionAlert, 300)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, isolatedFacts, regionAlert, 600)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), regionAlert, 601)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), regionAlert, 611))
-        .containsExactly(regionAlert);
+    assertResolvesOnlyAfterRecovery(regionAlert, isolatedFacts);
   }
 
   @Test
   void maintenanceDoesNotResolveRegionAlert() {
-    AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
     Alert regionAlert = Fleets.alert("region a", AlertRules.REGION_LOST, Severity.CRITICAL, 0);
     AlertFacts maintenanceFacts =
         Fleets.facts(
@@ -254,11 +229,7 @@ class AlertEvaluatorTest {
                 Fleets.stoppedMaintenanceNode("orders", 1, "a"),
                 Fleets.node("orders", 2, "b", NodeState.STREAMING, null)));
 
-    assertThat(resolvedAlerts(evaluator, maintenanceFacts, regionAlert, 0)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, maintenanceFacts, regionAlert, 300)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), regionAlert, 301)).isEmpty();
-    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), regionAlert, 311))
-        .containsExactly(regionAlert);
+    assertResolvesOnlyAfterRecovery(regionAlert, maintenanceFacts);
   }
 
   /** Also what comes of it later; a second primary, and what was open before, is not theirs. */
@@ -274,7 +245,7 @@ class AlertEvaluatorTest {
   })
   void incidentAssigneeAcknowledgesItsAlerts(
       String kind, int openedAfterSeconds, boolean acknowledged) {
-    Assignee ann = new Assignee(Actor.person("ann"), Fleets.START_TIME.plusSeconds(90));
+    Assignee ann = new Assignee(Actor.user("ann"), Fleets.START_TIME.plusSeconds(90));
     AlertFacts facts = factsWithAssignee(ann);
     Alert openAlert = Fleets.alert("orders", kind, Severity.CRITICAL, openedAfterSeconds);
 
@@ -287,7 +258,7 @@ class AlertEvaluatorTest {
 
   @Test
   void followUpAlertsGoToIncidentAssignee() {
-    Assignee ann = new Assignee(Actor.person("ann"), Fleets.START_TIME);
+    Assignee ann = new Assignee(Actor.user("ann"), Fleets.START_TIME);
 
     AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
     evaluator.evaluate(factsWithAssignee(ann), List.of(), 0);
@@ -305,22 +276,17 @@ class AlertEvaluatorTest {
     return Fleets.facts(
         Fleets.withIncidents(
             Fleets.cluster("orders", Diagnosis.Kind.PRIMARY_DEAD, NodeState.DOWN, NodeState.DOWN),
-            new Incident(
-                incident.id(),
-                incident.cluster(),
-                incident.kind(),
-                incident.state(),
-                incident.startedAt(),
-                null,
-                incident.oldPrimary(),
-                null,
-                null,
-                null,
-                incident.phases(),
-                null,
-                null,
-                assignee,
-                null)));
+            with(incident, Incident::holder, assignee)));
+  }
+
+  private static void assertResolvesOnlyAfterRecovery(Alert alert, AlertFacts outage) {
+    AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
+    for (int second : List.of(0, 60, 300, 600)) {
+      assertThat(resolvedAlerts(evaluator, outage, alert, second)).isEmpty();
+    }
+    AlertFacts recovered = factsWithReadiness(null);
+    assertThat(resolvedAlerts(evaluator, recovered, alert, 601)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, recovered, alert, 611)).containsExactly(alert);
   }
 
   private static List<Alert> resolvedAlerts(
@@ -332,10 +298,7 @@ class AlertEvaluatorTest {
   }
 
   private static AlertFacts factsWithReadiness(@Nullable Readiness readiness) {
-    ClusterAlertFacts orders =
-        Fleets.cluster("orders", Diagnosis.Kind.HEALTHY, NodeState.PRIMARY, NodeState.STREAMING);
-    return Fleets.facts(
-        new ClusterAlertFacts(orders.view(), readiness, List.of(), null, null, List.of()));
+    return Fleets.facts(Fleets.clusterFacts(Fleets.view("orders"), readiness));
   }
 
   private static List<AlertChange> evaluateChanges(
@@ -362,19 +325,7 @@ class AlertEvaluatorTest {
   }
 
   private static Alert withSummary(Alert alert, String summary) {
-    return new Alert(
-        alert.id(),
-        alert.subject(),
-        alert.kind(),
-        alert.severity(),
-        summary,
-        alert.cluster(),
-        alert.region(),
-        alert.tags(),
-        alert.openedAt(),
-        null,
-        null,
-        List.of());
+    return alert.withState(summary, List.of(), null, null);
   }
 
   /** {@link AlertRecoveryTest} checks the outcomes. */

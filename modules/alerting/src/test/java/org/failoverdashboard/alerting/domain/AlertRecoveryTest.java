@@ -1,6 +1,7 @@
 package org.failoverdashboard.alerting.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -92,17 +93,8 @@ class AlertRecoveryTest {
             later,
             Instant.EPOCH);
     Alert alert = alert("load-balancer-lost").withState(proxy.describe(), List.of(), null, null);
-    var returned =
-        new ClusterAlertFacts(
-            orders.facts().view(),
-            Readiness.NO_FINDINGS,
-            List.of(),
-            null,
-            null,
-            List.of(),
-            false,
-            List.of(active),
-            Set.of());
+    var checked = Fleets.clusterFacts(orders.facts().view(), Readiness.NO_FINDINGS);
+    var returned = with(checked, ClusterAlertFacts::dependents, List.of(active));
 
     assertThat(new AlertRecovery(Fleets.facts(returned)).assess(alert))
         .isEqualTo(RecoveryVerdict.recovered("The load balancer polls again"));

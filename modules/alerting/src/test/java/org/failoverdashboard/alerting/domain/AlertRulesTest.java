@@ -10,6 +10,7 @@ import static org.failoverdashboard.core.api.IncidentPhase.BLOCKED;
 import static org.failoverdashboard.core.api.IncidentPhase.CONFIRMED;
 import static org.failoverdashboard.core.api.IncidentPhase.SUSPECTED;
 import static org.failoverdashboard.core.api.IncidentPhase.WRITABLE;
+import static org.failoverdashboard.fixtures.Records.with;
 import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.DEGRADED;
 import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.FOLLOWING;
 import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.HEALTHY;
@@ -113,7 +114,7 @@ class AlertRulesTest {
                     deadCluster, incident("orders", Incident.State.RUNNING, null, SUSPECTED))),
             Map.of()),
         new Case(
-            "nobody takes writes",
+            "no node accepts writes",
             facts(
                 withIncidents(
                     deadCluster, incident("orders", Incident.State.RUNNING, null, CONFIRMED))),
@@ -129,7 +130,7 @@ class AlertRulesTest {
                 "orders/primary-lost",
                 "Primary orders-1 has failed. The failover is in progress: orders-2 has 2 GB left")),
         new Case(
-            "nobody may take over",
+            "no standby can be promoted",
             facts(
                 withIncidents(
                     deadCluster,
@@ -148,13 +149,11 @@ class AlertRulesTest {
         new Case(
             "another program is to replace it",
             facts(
-                new ClusterAlertFacts(
-                    deadCluster.view(),
-                    new Readiness(Fleets.START_TIME, 0, null, true, List.of()),
-                    List.of(incident("orders", Incident.State.BLOCKED, null, BLOCKED)),
-                    null,
-                    null,
-                    List.of())),
+                withIncidents(
+                    Fleets.clusterFacts(
+                        deadCluster.view(),
+                        new Readiness(Fleets.START_TIME, 0, null, true, List.of())),
+                    incident("orders", Incident.State.BLOCKED, null, BLOCKED))),
             Map.of(
                 "orders/not-replaced",
                 "Primary orders-1 has failed and the external failover manager has not promoted a standby")),
@@ -180,7 +179,7 @@ class AlertRulesTest {
                 "orders/failover",
                 "orders-2 replaced orders-1 as primary: 870 ms without writes, at least 20.0 kB may be lost")),
         new Case(
-            "a drill has taken the primary away",
+            "a drill has stopped the primary",
             facts(
                 withIncidents(
                     deadCluster,
@@ -200,7 +199,7 @@ class AlertRulesTest {
                         incident("orders", Incident.State.RESOLVED, 130L, WRITABLE)))),
             Map.of()),
         new Case(
-            "nobody is left to prove that the primary is lost",
+            "no witness is left to confirm the primary's failure",
             facts(cluster("orders", PRIMARY_SUSPECTED, DOWN, DOWN)),
             Map.of("orders/no-primary", "What was seen")),
         new Case(
@@ -250,71 +249,10 @@ class AlertRulesTest {
                     finding("certificate-ends", Severity.WORTH_KNOWING, "orders-2"))),
             Map.of("orders/certificate-ends", "It is certificate-ends.")),
         new Case(
-            "a host check fails",
-            facts(withFindings(finding("host-access", Severity.LONG_WAY_BACK, "orders-2"))),
-            Map.of("orders/setup-broken", "It is host-access.")),
-        new Case(
-            "the archiver fails",
-            facts(withFindings(finding("archiving-fails", Severity.WORTH_KNOWING, "orders-1"))),
-            Map.of("orders/archiving-fails", "It is archiving-fails.")),
-        new Case(
-            "the archiver hangs",
-            facts(withFindings(finding("archiving-stalled", Severity.WORTH_KNOWING, "orders-1"))),
-            Map.of("orders/archiving-fails", "It is archiving-stalled.")),
-        new Case(
-            "the archive may lack WAL",
-            facts(withFindings(finding("archive-gap", Severity.WORTH_KNOWING, "orders-1"))),
-            Map.of("orders/archive-gap", "It is archive-gap.")),
-        new Case(
-            "unarchived WAL was removed",
-            facts(
-                withFindings(finding("archive-gap-permanent", Severity.WORTH_KNOWING, "orders-1"))),
-            Map.of("orders/archive-gap", "It is archive-gap-permanent.")),
-        new Case(
-            "an application is locked out",
-            facts(withFindings(finding("application-locked-out", Severity.WORTH_KNOWING, null))),
-            Map.of("orders/application-locked-out", "It is application-locked-out.")),
-        new Case(
-            "a load balancer has stopped polling",
-            facts(withFindings(finding("load-balancer-lost", Severity.WORTH_KNOWING, null))),
-            Map.of("orders/load-balancer-lost", "It is load-balancer-lost.")),
-        new Case(
-            "a consumer has stopped streaming",
-            facts(withFindings(finding("consumer-lost", Severity.WORTH_KNOWING, null))),
-            Map.of("orders/consumer-lost", "It is consumer-lost.")),
-        new Case(
-            "a foreign slot exceeds the limit",
-            facts(withFindings(finding("slot-retains-wal", Severity.WORTH_KNOWING, null))),
-            Map.of("orders/slot-retains-wal", "It is slot-retains-wal.")),
-        new Case(
-            "archiving has stopped",
-            facts(withFindings(finding("archiving-stopped", Severity.WORTH_KNOWING, null))),
-            Map.of("orders/archiving-stopped", "It is archiving-stopped.")),
-        new Case(
-            "the cluster became monitored only",
-            facts(withFindings(finding("protection-lost", Severity.WORTH_KNOWING, null))),
-            Map.of("orders/protection-lost", "It is protection-lost.")),
-        new Case(
-            "a hook failed",
-            facts(withFindings(finding("command-failed", Severity.WORTH_KNOWING, null))),
-            Map.of("orders/command-failed", "It is command-failed.")),
-        new Case(
-            "the primary continues alone",
-            facts(
-                withFindings(
-                    finding("synchronous-goal-unmet", Severity.WORTH_KNOWING, "orders-1"))),
-            Map.of("orders/synchronous-goal-unmet", "It is synchronous-goal-unmet.")),
-        new Case(
             "automatic failover is paused",
             facts(
                 withFindings(
-                    new ClusterAlertFacts(
-                        Fleets.pausedView(HEALTHY_CLUSTER.view()),
-                        null,
-                        List.of(),
-                        null,
-                        null,
-                        List.of()),
+                    Fleets.clusterFacts(Fleets.pausedView(HEALTHY_CLUSTER.view()), null),
                     finding("paused", Severity.FORBIDS_BOTH, null))),
             Map.of("orders/paused", "Automatic failover is paused")),
         new Case(
@@ -330,7 +268,7 @@ class AlertRulesTest {
                 "region b/region-lost",
                 "Region b is unavailable")),
         new Case(
-            "a region is lost, and on one of its servers somebody works",
+            "a region is lost while one of its servers is in maintenance",
             facts(
                 cluster("billing", DEGRADED, PRIMARY, DOWN),
                 cluster("orders", DEGRADED, PRIMARY, DOWN),
@@ -343,7 +281,7 @@ class AlertRulesTest {
                 "region b/region-lost",
                 "Region b is unavailable")),
         new Case(
-            "somebody works on all but one server of a region",
+            "all but one server of a region are in maintenance",
             facts(
                 cluster("billing", DEGRADED, PRIMARY, DOWN),
                 clusterInMaintenance("mail"),
@@ -357,7 +295,7 @@ class AlertRulesTest {
                 cluster("billing", DEGRADED, PRIMARY, DOWN)),
             Map.of("billing/no-standby", "No standby is streaming: billing-2 unavailable")),
         new Case(
-            "who sees nobody knows of no region that it is lost",
+            "an instance that reaches no node reports no region loss",
             facts(
                 cluster("billing", PRIMARY_DEAD, DOWN, DOWN),
                 cluster("orders", PRIMARY_DEAD, DOWN, DOWN)),
@@ -368,15 +306,9 @@ class AlertRulesTest {
                 Fleets.START_TIME,
                 List.of(),
                 List.of(
-                    new RunningInstance(
-                        "two",
-                        new UUID(0, 2),
-                        false,
-                        Fleets.START_TIME,
-                        Duration.ofMinutes(1),
-                        false,
-                        null,
-                        false,
+                    with(
+                        Fleets.follower("two", Duration.ofMinutes(1), null),
+                        RunningInstance::stallReason,
                         "probing stopped")),
                 new MassFailure(4, 5, Duration.ZERO, "everywhere"),
                 false,
@@ -405,6 +337,27 @@ class AlertRulesTest {
                 "History cannot be written to the control database")));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "host-access, LONG_WAY_BACK, orders-2, setup-broken",
+    "archiving-fails, WORTH_KNOWING, orders-1, archiving-fails",
+    "archiving-stalled, WORTH_KNOWING, orders-1, archiving-fails",
+    "archive-gap, WORTH_KNOWING, orders-1, archive-gap",
+    "archive-gap-permanent, WORTH_KNOWING, orders-1, archive-gap",
+    "application-locked-out, WORTH_KNOWING, , application-locked-out",
+    "load-balancer-lost, WORTH_KNOWING, , load-balancer-lost",
+    "consumer-lost, WORTH_KNOWING, , consumer-lost",
+    "slot-retains-wal, WORTH_KNOWING, , slot-retains-wal",
+    "archiving-stopped, WORTH_KNOWING, , archiving-stopped",
+    "protection-lost, WORTH_KNOWING, , protection-lost",
+    "command-failed, WORTH_KNOWING, , command-failed",
+    "synchronous-goal-unmet, WORTH_KNOWING, orders-1, synchronous-goal-unmet"
+  })
+  void findingOpensItsAlert(String check, Severity severity, @Nullable String node, String kind) {
+    assertThat(summaries(facts(withFindings(finding(check, severity, node)))))
+        .isEqualTo(Map.of("orders/" + kind, "It is " + check + "."));
+  }
+
   @Test
   void pendingApprovalNotifiesImmediatelyDespiteLostRegion() {
     Operation operation =
@@ -416,7 +369,7 @@ class AlertRulesTest {
             null,
             List.of("loss"),
             "shops have to sell",
-            Actor.person("ann"),
+            Actor.user("ann"),
             Fleets.START_TIME,
             Fleets.START_TIME,
             null,
@@ -431,21 +384,7 @@ class AlertRulesTest {
             null,
             null,
             null);
-    AlertFacts facts =
-        new AlertFacts(
-            Fleets.START_TIME,
-            List.of(HEALTHY_CLUSTER),
-            List.of(),
-            null,
-            true,
-            true,
-            List.of(),
-            List.of(operation),
-            List.of(),
-            Set.of(),
-            Map.of(),
-            List.of(),
-            NetworkFacts.NONE);
+    AlertFacts facts = with(facts(HEALTHY_CLUSTER), AlertFacts::unapproved, List.of(operation));
 
     assertThat(AlertScopeValidator.kind("approval-waits").hits().apply(facts))
         .containsExactly(
@@ -464,21 +403,8 @@ class AlertRulesTest {
     ScheduledSwitchover missedSwitchover =
         scheduledSwitchover(ScheduledSwitchover.State.CALLED_OFF, 900);
     Instant now = Fleets.START_TIME.plusSeconds(1_000);
-    AlertFacts facts =
-        new AlertFacts(
-            Fleets.START_TIME,
-            List.of(HEALTHY_CLUSTER),
-            List.of(),
-            null,
-            true,
-            true,
-            List.of(),
-            List.of(),
-            AlertFacts.calledOff(List.of(missedSwitchover), now),
-            Set.of(),
-            Map.of(),
-            List.of(),
-            NetworkFacts.NONE);
+    var calledOff = AlertFacts.calledOff(List.of(missedSwitchover), now);
+    AlertFacts facts = with(facts(HEALTHY_CLUSTER), AlertFacts::calledOff, calledOff);
 
     assertThat(AlertScopeValidator.kind("switchover-called-off").hits().apply(facts))
         .extracting(AlertMatch::summary)
@@ -494,7 +420,7 @@ class AlertRulesTest {
     assertThat(
             AlertFacts.calledOff(
                 List.of(scheduledSwitchover(ScheduledSwitchover.State.CALLED_OFF, -60)), now))
-        .as("by somebody, ahead of its time")
+        .as("canceled by a user before its time")
         .isEmpty();
   }
 
@@ -506,7 +432,7 @@ class AlertRulesTest {
         state,
         null,
         "a new kernel",
-        Actor.person("ann"),
+        Actor.user("ann"),
         Fleets.START_TIME.minusSeconds(3_600),
         Fleets.START_TIME,
         Fleets.START_TIME.plusSeconds(900),
@@ -531,7 +457,7 @@ class AlertRulesTest {
         .extracting(AlertMatch::region)
         .containsOnly("b");
     assertThat(notReadyMatcher.apply(facts(orders, withFindings(blockingFinding))))
-        .as("whoever is told of the primary's region hears of it")
+        .as("routes for the primary's region receive the alert")
         .extracting(AlertMatch::region)
         .containsOnly("a");
   }
@@ -541,52 +467,12 @@ class AlertRulesTest {
     ReplayWait wait =
         new ReplayWait(
             true, "orders-2", 1, null, "orders-2 has 2 GB left", Fleets.START_TIME, 1, 1_000);
-    return new Incident(
-        running.id(),
-        running.cluster(),
-        running.kind(),
-        running.state(),
-        running.startedAt(),
-        null,
-        running.oldPrimary(),
-        null,
-        null,
-        null,
-        running.phases(),
-        null,
-        null,
-        null,
-        null,
-        false,
-        false,
-        null,
-        null,
-        null,
-        null,
-        null,
-        wait,
-        false,
-        null);
+    return with(running, Incident::replayWait, wait);
   }
 
   private static Incident incidentActingAt(Instant actsAt) {
     Incident blockedIncident = incident("orders", Incident.State.BLOCKED, null, BLOCKED);
-    return new Incident(
-        blockedIncident.id(),
-        blockedIncident.cluster(),
-        blockedIncident.kind(),
-        blockedIncident.state(),
-        blockedIncident.startedAt(),
-        null,
-        blockedIncident.oldPrimary(),
-        null,
-        null,
-        null,
-        blockedIncident.phases(),
-        null,
-        actsAt,
-        null,
-        null);
+    return with(blockedIncident, Incident::actsAt, actsAt);
   }
 
   @ParameterizedTest
@@ -607,13 +493,8 @@ class AlertRulesTest {
   }
 
   private static ClusterAlertFacts withFindings(ClusterAlertFacts cluster, Finding... findings) {
-    return new ClusterAlertFacts(
-        cluster.view(),
-        new Readiness(Fleets.START_TIME, 0, "orders-1", false, List.of(findings)),
-        List.of(),
-        null,
-        null,
-        List.of());
+    return Fleets.clusterFacts(
+        cluster.view(), new Readiness(Fleets.START_TIME, 0, "orders-1", false, List.of(findings)));
   }
 
   /** Its standby is switched off for that. */
@@ -638,23 +519,12 @@ class AlertRulesTest {
   }
 
   private static Finding finding(String check, Severity severity, @Nullable String node) {
-    return new Finding(check, severity, node, "It is " + check + ".", "Mend it.", null);
+    return new Finding(check, severity, node, "It is " + check + ".", "Fix it.", null);
   }
 
   private static Incident withKindAndLoss(
       Incident.Kind kind, @Nullable Long lostBytes, Incident incident) {
-    return new Incident(
-        incident.id(),
-        incident.cluster(),
-        kind,
-        incident.state(),
-        incident.startedAt(),
-        incident.endedAt(),
-        incident.oldPrimary(),
-        incident.newPrimary(),
-        incident.rtoMs(),
-        lostBytes,
-        incident.phases());
+    return with(with(incident, Incident::kind, kind), Incident::rpoBytes, lostBytes);
   }
 
   private static ClusterAlertFacts threeNodeCluster(
@@ -670,15 +540,17 @@ class AlertRulesTest {
   @ParameterizedTest
   @MethodSource("cases")
   void eachRuleProducesExpectedAlertSummaries(Case testCase) {
+    assertThat(summaries(testCase.seen())).isEqualTo(testCase.told());
+  }
+
+  private static Map<String, String> summaries(AlertFacts facts) {
     Map<String, String> summaries = new TreeMap<>();
     for (AlertRule kind : AlertRules.RULES) {
       kind.hits()
-          .apply(testCase.seen())
-          .forEach(alertMatch ->
-              summaries.put(alertMatch.subject() + "/" + kind.id(), alertMatch.summary()));
+          .apply(facts)
+          .forEach(match -> summaries.put(match.subject() + "/" + kind.id(), match.summary()));
     }
-
-    assertThat(summaries).isEqualTo(testCase.told());
+    return summaries;
   }
 
   @ParameterizedTest
@@ -688,13 +560,10 @@ class AlertRulesTest {
     NodeView slowNode =
         Fleets.withRoundTrip(HEALTHY_CLUSTER.view().nodes().getFirst(), Duration.ofMillis(now));
     ClusterAlertFacts facts =
-        new ClusterAlertFacts(
+        Fleets.withLatency(
             HEALTHY_CLUSTER.view().with(List.of(slowNode)),
-            null,
-            List.of(),
             new LatencyBaseline(Duration.ofMillis(baselineMs), null),
-            Duration.ofMillis(400),
-            List.of());
+            Duration.ofMillis(400));
 
     assertThat(AlertScopeValidator.kind("slower-than-usual").hits().apply(facts(facts)).toList())
         .hasSize(alertExpected ? 1 : 0);
@@ -711,13 +580,10 @@ class AlertRulesTest {
   void alertsWhenCommitsAreSlowerThanBaseline(
       Diagnosis.Kind kind, @Nullable Long now, long baselineMs, boolean alertExpected) {
     ClusterAlertFacts facts =
-        new ClusterAlertFacts(
+        Fleets.withLatency(
             clusterDiagnosedSince(Fleets.START_TIME.minusSeconds(60), kind),
-            null,
-            List.of(),
             new LatencyBaseline(Duration.ofSeconds(1), Duration.ofMillis(baselineMs)),
-            now == null ? null : Duration.ofMillis(now),
-            List.of());
+            now == null ? null : Duration.ofMillis(now));
 
     assertThat(
             AlertScopeValidator.kind("slower-than-usual")
@@ -741,8 +607,7 @@ class AlertRulesTest {
   void slowCommitThresholdExceedsCrossRegionLatency(
       Diagnosis.Kind kind, long commitMs, int stalledSeconds, boolean alertExpected) {
     ClusterView view = clusterDiagnosedSince(Fleets.START_TIME.minusSeconds(stalledSeconds), kind);
-    ClusterAlertFacts facts =
-        new ClusterAlertFacts(view, null, List.of(), null, Duration.ofMillis(commitMs), List.of());
+    ClusterAlertFacts facts = Fleets.withLatency(view, null, Duration.ofMillis(commitMs));
 
     assertThat(
             AlertScopeValidator.kind("slow-commits")
@@ -754,16 +619,7 @@ class AlertRulesTest {
 
   private static ClusterView clusterDiagnosedSince(Instant since, Diagnosis.Kind kind) {
     ClusterView view = cluster("orders", kind, node("orders", 1, "a", PRIMARY, null)).view();
-    return new ClusterView(
-        view.id(),
-        view.name(),
-        view.term(),
-        view.primary(),
-        view.diagnosis(),
-        false,
-        List.of(),
-        view.nodes(),
-        since);
+    return with(view, ClusterView::since, since);
   }
 
   @Test

@@ -44,21 +44,8 @@ final class AlertingSimulation {
 
   void run(int seconds) {
     for (int i = 0; i < seconds; i++) {
-      var facts =
-          new AlertFacts(
-              now,
-              clusters.stream().map(ScriptedCluster::facts).toList(),
-              instances,
-              null,
-              true,
-              true,
-              List.of(),
-              List.of(),
-              List.of(),
-              Set.of(),
-              Map.of(),
-              List.of(),
-              network);
+      var clusterFacts = clusters.stream().map(ScriptedCluster::facts).toList();
+      var facts = Fleets.facts(now, Set.of(), clusterFacts, instances, network);
       evaluator
           .evaluate(
               facts,

@@ -1,8 +1,8 @@
 package org.failoverdashboard.alerting.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
-import java.util.List;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,22 +18,9 @@ class ClusterAlertFactsTest {
     ClusterView healthyView = Fleets.view("orders");
     Diagnosis diagnosis =
         new Diagnosis(Diagnosis.Kind.WRITES_STALLED, healthyView.primary(), evidence);
-    ClusterView stalledView =
-        new ClusterView(
-            healthyView.id(),
-            "orders",
-            1,
-            healthyView.primary(),
-            diagnosis,
-            false,
-            List.of(),
-            healthyView.nodes(),
-            Fleets.START_TIME);
+    ClusterView stalledView = with(healthyView, ClusterView::diagnosis, diagnosis);
 
-    assertThat(
-            new ClusterAlertFacts(stalledView, null, List.of(), null, null, List.of())
-                .diagnosisMatch()
-                .summary())
+    assertThat(Fleets.clusterFacts(stalledView, null).diagnosisMatch().summary())
         .isEqualTo(summary);
   }
 }

@@ -1,5 +1,7 @@
 package org.failoverdashboard.alerting.domain;
 
+import static org.failoverdashboard.fixtures.Records.with;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -7,9 +9,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.AffectedCluster;
+import org.failoverdashboard.alerting.api.AffectedCluster.LossState;
+import org.failoverdashboard.alerting.api.AffectedCluster.WriteState;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.failover.api.RunningInstance;
+import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -34,10 +42,19 @@ public final class Fleets {
   }
 
   static AlertFacts facts(Instant time, Set<String> closedRegions, ClusterAlertFacts... clusters) {
+    return facts(time, closedRegions, List.of(clusters), List.of(), NetworkFacts.NONE);
+  }
+
+  static AlertFacts facts(
+      Instant time,
+      Set<String> closedRegions,
+      List<ClusterAlertFacts> clusters,
+      List<RunningInstance> instances,
+      NetworkFacts network) {
     return new AlertFacts(
         time,
-        List.of(clusters),
-        List.of(),
+        clusters,
+        instances,
         null,
         true,
         true,
@@ -47,7 +64,7 @@ public final class Fleets {
         closedRegions,
         Map.of(),
         List.of(),
-        NetworkFacts.NONE);
+        network);
   }
 
   static ClusterAlertFacts cluster(
@@ -57,7 +74,7 @@ public final class Fleets {
   }
 
   static ClusterAlertFacts cluster(String name, Diagnosis.Kind kind, NodeView... nodes) {
-    return new ClusterAlertFacts(
+    return clusterFacts(
         new ClusterView(
             new ClusterId(new UUID(name.hashCode(), 0)),
             name,
@@ -68,14 +85,21 @@ public final class Fleets {
             List.of("team:shop"),
             List.of(nodes),
             START_TIME),
-        null,
-        List.of(),
-        null,
-        null,
-        List.of());
+        null);
   }
 
   /** Of a healthy cluster. */
+  static ClusterAlertFacts clusterFacts(ClusterView view, @Nullable Readiness readiness) {
+    return new ClusterAlertFacts(
+        view, readiness, List.of(), null, null, List.of(), false, List.of(), Set.of());
+  }
+
+  public static ClusterAlertFacts withLatency(
+      ClusterView view, @Nullable LatencyBaseline usual, @Nullable Duration commit) {
+    return new ClusterAlertFacts(
+        view, null, List.of(), usual, commit, List.of(), false, List.of(), Set.of());
+  }
+
   public static ClusterView view(String name) {
     return cluster(name, Diagnosis.Kind.HEALTHY, NodeState.PRIMARY, NodeState.STREAMING).view();
   }
@@ -86,8 +110,7 @@ public final class Fleets {
   }
 
   static ClusterAlertFacts withIncidents(ClusterAlertFacts cluster, Incident... incidents) {
-    return new ClusterAlertFacts(
-        cluster.view(), cluster.readiness(), List.of(incidents), null, null, List.of());
+    return with(cluster, ClusterAlertFacts::incidents, List.of(incidents));
   }
 
   static NodeView node(
@@ -112,16 +135,7 @@ public final class Fleets {
   }
 
   static ClusterView pausedView(ClusterView view) {
-    return new ClusterView(
-        view.id(),
-        view.name(),
-        view.term(),
-        view.primary(),
-        view.diagnosis(),
-        true,
-        view.tags(),
-        view.nodes(),
-        view.since());
+    return with(view, ClusterView::paused, true);
   }
 
   /** Somebody works on it, and has switched it off. */
@@ -131,23 +145,7 @@ public final class Fleets {
 
   /** That node had its last probe taken so long; null when it did not answer. */
   static NodeView withRoundTrip(NodeView node, @Nullable Duration roundTrip) {
-    return new NodeView(
-        node.id(),
-        node.name(),
-        node.region(),
-        node.role(),
-        node.state(),
-        node.detail(),
-        node.timeline(),
-        node.position(),
-        node.replayed(),
-        node.sender(),
-        node.lagBytes(),
-        node.lagTime(),
-        roundTrip,
-        node.lastAnswerAt(),
-        node.since(),
-        node.simulated());
+    return with(node, NodeView::roundTrip, roundTrip);
   }
 
   /** Opened so many seconds after {@link #START_TIME}, in region a. */
@@ -184,5 +182,19 @@ public final class Fleets {
         Stream.of(phases)
             .map(phase -> new Incident.Phase(phase, START_TIME, 1, "loss is not allowed"))
             .toList());
+  }
+
+  static RunningInstance follower(String name, Duration silence, @Nullable String region) {
+    return new RunningInstance(
+        name, new UUID(0, 2), false, START_TIME, silence, false, region, false, null);
+  }
+
+  static AffectedCluster affectedOrders(WriteState writes, String... nodes) {
+    return new AffectedCluster(
+        "orders", List.of(), List.of(nodes), writes, LossState.NO_FAILOVER, false);
+  }
+
+  public static Alert lagAlert(String summary) {
+    return alert("orders", "lag", Severity.WARNING, 0).withState(summary, List.of(), null, null);
   }
 }

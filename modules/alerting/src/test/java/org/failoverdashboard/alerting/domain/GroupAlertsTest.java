@@ -1,12 +1,11 @@
 package org.failoverdashboard.alerting.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertOutcome;
 import org.failoverdashboard.alerting.api.Severity;
@@ -65,21 +64,8 @@ class GroupAlertsTest {
             null);
     var group =
         new GroupStatus(Fleets.START_TIME, false, CAUSE, List.of(), 1, 15, List.of(member), true);
-    var facts =
-        new AlertFacts(
-            Fleets.START_TIME,
-            List.of(),
-            List.of(),
-            null,
-            true,
-            true,
-            List.of(),
-            List.of(),
-            List.of(),
-            Set.of(),
-            Map.of(),
-            List.of(),
-            new NetworkFacts(List.of(), List.of(), List.of(), Optional.of(group)));
+    var network = new NetworkFacts(List.of(), List.of(), List.of(), Optional.of(group));
+    var facts = with(Fleets.facts(), AlertFacts::network, network);
     evaluator.evaluate(facts, open, 0);
     return evaluator.evaluate(facts, open, Duration.ofMinutes(1).toNanos());
   }

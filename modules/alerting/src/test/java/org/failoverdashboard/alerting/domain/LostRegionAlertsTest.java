@@ -1,6 +1,7 @@
 package org.failoverdashboard.alerting.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.util.List;
 import java.util.Set;
@@ -24,20 +25,7 @@ class LostRegionAlertsTest {
         Fleets.cluster("orders", Diagnosis.Kind.TWO_PRIMARIES, NodeState.PRIMARY, NodeState.STRAY);
 
     assertThat(kinds(0, cluster)).containsExactly("two-primaries");
-    assertThat(
-            kinds(
-                0,
-                new ClusterAlertFacts(
-                    cluster.view(),
-                    null,
-                    List.of(),
-                    null,
-                    null,
-                    List.of(),
-                    true,
-                    List.of(),
-                    Set.of())))
-        .isEmpty();
+    assertThat(kinds(0, with(cluster, ClusterAlertFacts::fencingOnTime, true))).isEmpty();
   }
 
   private static ClusterAlertFacts failingOver(String name) {

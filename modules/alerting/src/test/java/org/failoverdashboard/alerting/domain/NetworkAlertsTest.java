@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.failover.api.RecordedDegradation;
-import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -100,38 +98,12 @@ class NetworkAlertsTest {
   }
 
   private static List<String> keys(NetworkFacts network, String peerRegion, ClusterView... views) {
-    var peer =
-        new RunningInstance(
-            "peer",
-            new UUID(0, 2),
-            false,
-            Fleets.START_TIME,
-            Duration.ZERO,
-            false,
-            peerRegion,
-            false,
-            null);
+    var peer = Fleets.follower("peer", Duration.ZERO, peerRegion);
     var clusters =
         Stream.of(views)
-            .map(view ->
-                new ClusterAlertFacts(
-                    view, null, List.of(), null, Duration.ofSeconds(1), List.of()))
+            .map(view -> Fleets.withLatency(view, null, Duration.ofSeconds(1)))
             .toList();
-    var facts =
-        new AlertFacts(
-            Fleets.START_TIME,
-            clusters,
-            List.of(peer),
-            null,
-            true,
-            true,
-            List.of(),
-            List.of(),
-            List.of(),
-            Set.of(),
-            Map.of(),
-            List.of(),
-            network);
+    var facts = Fleets.facts(Fleets.START_TIME, Set.of(), clusters, List.of(peer), network);
     return AlertRules.RULES.stream()
         .flatMap(rule -> rule.hits().apply(facts).map(it -> it.subject() + "/" + rule.id()))
         .toList();

@@ -1,6 +1,7 @@
 package org.failoverdashboard.alerting.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -14,20 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class NotificationFormatterTest {
   private static final String SUMMARY = "<!channel> *a* & [b](c)";
-  private static final Alert ALERT =
-      new Alert(
-          new UUID(0, 1),
-          "orders",
-          "lag",
-          Severity.WARNING,
-          SUMMARY,
-          "orders",
-          "eu-west-1",
-          List.of(),
-          Fleets.START_TIME,
-          null,
-          null,
-          List.of());
+  private static final Alert ALERT = with(Fleets.lagAlert(SUMMARY), Alert::region, "eu-west-1");
 
   private final NotificationFormatter formatter =
       new NotificationFormatter("https://db.example.com");
@@ -66,7 +54,7 @@ class NotificationFormatterTest {
   @Test
   void resolvesPagerDutyEventWithSameDedupKey() {
     JsonNode triggerEvent = body(ChannelType.PAGERDUTY, Occasion.BEGUN);
-    JsonNode acknowledgeEvent = body(ChannelType.PAGERDUTY, Occasion.IN_HAND);
+    JsonNode acknowledgeEvent = body(ChannelType.PAGERDUTY, Occasion.ACKNOWLEDGED);
     JsonNode resolveEvent = body(ChannelType.PAGERDUTY, Occasion.OVER);
 
     assertThat(triggerEvent.path("event_action").asText()).isEqualTo("trigger");
@@ -104,20 +92,9 @@ class NotificationFormatterTest {
 
   @Test
   void sendsAlertmanagerOnlyTheLatestOccurrence() {
+    Alert earlier = with(ALERT, Alert::openedAt, Fleets.START_TIME.minusSeconds(90));
     Alert resolvedAlert =
-        new Alert(
-            new UUID(0, 2),
-            "orders",
-            "lag",
-            Severity.WARNING,
-            SUMMARY,
-            "orders",
-            "eu-west-1",
-            List.of(),
-            Fleets.START_TIME.minusSeconds(90),
-            null,
-            Fleets.START_TIME.minusSeconds(30),
-            List.of());
+        with(earlier, Alert::id, new UUID(0, 2)).endedAt(Fleets.START_TIME.minusSeconds(30));
     Alert other = Fleets.alert("billing", "lag", Severity.WARNING, 0);
 
     for (List<Alert> alerts :

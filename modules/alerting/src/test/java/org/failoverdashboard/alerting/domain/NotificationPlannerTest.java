@@ -5,6 +5,7 @@ import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
 import static org.failoverdashboard.alerting.domain.Fleets.START_TIME;
 import static org.failoverdashboard.alerting.domain.Fleets.alert;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.AffectedCluster;
-import org.failoverdashboard.alerting.api.AffectedCluster.LossState;
 import org.failoverdashboard.alerting.api.AffectedCluster.WriteState;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertOutcome;
@@ -109,8 +109,7 @@ class NotificationPlannerTest {
   }
 
   private static List<AffectedCluster> ordersWith(WriteState writes) {
-    return List.of(
-        new AffectedCluster("orders", List.of(), List.of(), writes, LossState.NO_FAILOVER));
+    return List.of(Fleets.affectedOrders(writes));
   }
 
   @Test
@@ -188,19 +187,8 @@ class NotificationPlannerTest {
   }
 
   private static Alert lostRegionAlert() {
-    return new Alert(
-        new UUID(3, 3),
-        "region a",
-        AlertRules.REGION_LOST,
-        CRITICAL,
-        "The region a is lost",
-        null,
-        "a",
-        List.of(),
-        START_TIME,
-        null,
-        null,
-        List.of());
+    Alert alert = alert("region a", AlertRules.REGION_LOST, CRITICAL, 0);
+    return with(with(alert, Alert::cluster, null), Alert::tags, List.of());
   }
 
   @Test
@@ -226,7 +214,7 @@ class NotificationPlannerTest {
     assertThat(deliverAt(6)).isEmpty();
     acknowledge(alerts.getLast());
 
-    assertThat(deliverBetween(7, 20)).containsExactly("IN_HAND billing orders");
+    assertThat(deliverBetween(7, 20)).containsExactly("ACKNOWLEDGED billing orders");
     resolve(PRIMARY_LOST_ALERT, 21);
     resolve(alerts.getLast(), 21);
     assertThat(deliverAt(21)).containsExactly("OVER billing orders");
@@ -332,7 +320,7 @@ class NotificationPlannerTest {
             Promotion.ALLOWED,
             0,
             true,
-            since == null ? null : new Suspension(Actor.person("ann"), since, "a new disk"));
+            since == null ? null : new Suspension(Actor.user("ann"), since, "a new disk"));
     return new Cluster(
         new ClusterId(new UUID(0, 2)), name, Policy.DEFAULT, List.of(node), 1, null, false, 1);
   }
@@ -494,7 +482,7 @@ class NotificationPlannerTest {
             && (notification.occasion() != Occasion.STILL_OPEN
                 || !end.plusSeconds(300).isAfter(now));
     Instant first = alert.deliveryTo("here").map(Alert.DeliveryRecord::firstAt).orElse(now);
-    boolean acknowledged = notification.occasion() == Occasion.IN_HAND;
+    boolean acknowledged = notification.occasion() == Occasion.ACKNOWLEDGED;
     replace(
         alert,
         alert.withDeliveries(
@@ -504,35 +492,12 @@ class NotificationPlannerTest {
   }
 
   private void resolve(Alert alert, int second) {
-    Alert storedAlert = findAlert(alert);
-    replace(
-        storedAlert,
-        withState(storedAlert, storedAlert.acknowledged(), START_TIME.plusSeconds(second)));
+    replace(alert, findAlert(alert).endedAt(START_TIME.plusSeconds(second)));
   }
 
   private void acknowledge(Alert alert) {
-    Alert storedAlert = findAlert(alert);
-    replace(
-        storedAlert,
-        withState(storedAlert, new Alert.Acknowledged("ann", START_TIME, "mine"), null));
-  }
-
-  private static Alert withState(
-      Alert alert, Alert.@Nullable Acknowledged acknowledgment, @Nullable Instant end) {
-    return new Alert(
-            alert.id(),
-            alert.subject(),
-            alert.kind(),
-            alert.severity(),
-            alert.summary(),
-            alert.cluster(),
-            alert.region(),
-            alert.tags(),
-            alert.openedAt(),
-            acknowledgment,
-            end,
-            alert.told())
-        .withClusters(alert.clusters());
+    var acknowledgment = new Alert.Acknowledged("ann", START_TIME, "mine");
+    replace(alert, with(findAlert(alert), Alert::acknowledged, acknowledgment));
   }
 
   private Alert findAlert(Alert alert) {

@@ -1,12 +1,11 @@
 package org.failoverdashboard.alerting.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.StandbyRetention;
@@ -17,7 +16,6 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,20 +85,7 @@ class SlotAlertsTest {
   void alertStaysOpenWhileWalPositionIsUnknown() {
     StandbyRetention retention =
         new StandbyRetention("orders-2", SOURCE, false, null, null, null, null, null);
-    Alert alert =
-        new Alert(
-            new UUID(0, 1),
-            "orders",
-            SlotAlerts.WAL_LOST,
-            Severity.WARNING,
-            "orders-2 needs WAL",
-            "orders",
-            "a",
-            List.of(),
-            Fleets.START_TIME,
-            null,
-            null,
-            List.of());
+    Alert alert = with(Fleets.lagAlert("orders-2 needs WAL"), Alert::kind, SlotAlerts.WAL_LOST);
 
     assertThat(new AlertRecovery(facts(retention, NodeState.DOWN, 0, 0, 0)).assess(alert).ends())
         .isFalse();
@@ -122,28 +107,11 @@ class SlotAlertsTest {
         new Readiness(Fleets.START_TIME, 0, "orders-1", false, List.of())
             .withRetention(List.of(retention));
     return Fleets.facts(
-        Fleets.START_TIME.plusSeconds(seconds),
-        Set.of(),
-        new ClusterAlertFacts(view, readiness, List.of(), null, null, List.of()));
+        Fleets.START_TIME.plusSeconds(seconds), Set.of(), Fleets.clusterFacts(view, readiness));
   }
 
   private static NodeView node(int number, NodeState state, Lsn position) {
-    return new NodeView(
-        new NodeId(new UUID(0, number)),
-        "orders-" + number,
-        "a",
-        "",
-        state,
-        "",
-        1,
-        position,
-        position,
-        null,
-        null,
-        null,
-        null,
-        null,
-        Fleets.START_TIME,
-        null);
+    NodeView node = Fleets.withRoundTrip(Fleets.node("orders", number, "a", state, null), null);
+    return with(with(node, NodeView::position, position), NodeView::replayed, position);
   }
 }

@@ -16,7 +16,6 @@ import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.failover.api.RecordedDegradation;
-import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -179,18 +178,7 @@ class TranscriptTest {
 
   @Test
   void failoverLeadsAnOlderWarningAndALostInstanceIsNotResolved() {
-    system.instances =
-        List.of(
-            new RunningInstance(
-                "fd3",
-                new UUID(0, 3),
-                false,
-                Fleets.START_TIME,
-                Duration.ofMinutes(1),
-                false,
-                "c",
-                false,
-                null));
+    system.instances = List.of(Fleets.follower("fd3", Duration.ofMinutes(1), "c"));
     system.run(2);
     crm.losePrimary();
     crm.promote(2, 0);

@@ -2,21 +2,17 @@ package org.failoverdashboard.alerting.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Supplier;
 import org.failoverdashboard.alerting.api.ChannelService;
-import org.failoverdashboard.alerting.domain.ClusterAlertFacts;
 import org.failoverdashboard.alerting.domain.Fleets;
 import org.failoverdashboard.core.api.ClusterDependents;
 import org.failoverdashboard.failover.api.ApprovalService;
@@ -28,7 +24,6 @@ import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.fixtures.ManualTime;
-import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
@@ -38,9 +33,7 @@ import org.failoverdashboard.monitoring.api.links.LinkHealth;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.junit.jupiter.api.Test;
-import org.postgresql.ds.PGSimpleDataSource;
 
 class AlertMonitorTest {
   /**
@@ -56,40 +49,38 @@ class AlertMonitorTest {
     Queue<Map<?, ?>> days =
         new ArrayDeque<>(List.of(Map.of(orders.nodes().getFirst().id(), latencyBaseline)));
     ManualTime time = new ManualTime();
-    AlertMonitor monitor =
-        new AlertMonitor(
-            stub(LiveClusterViews.class, () -> List.of(orders)),
-            stub(MonitoringService.class, Optional::empty),
-            stub(ReadinessService.class, Optional::empty),
-            stub(IncidentService.class, List::of),
-            stub(
-                ChartService.class,
-                () ->
-                    Optional.<Object>ofNullable(days.poll())
-                        .orElseThrow(() -> new HistoryUnavailableException(new SQLException()))),
-            List::of,
-            stub(CircuitBreakerService.class, () -> new CircuitBreakerState("one", true, null)),
-            stub(ApprovalService.class, List::of),
-            stub(SwitchoverScheduler.class, List::of),
-            stub(RegionMoveService.class, Set::of),
-            () -> true,
-            new LoadBalancerPolls(_ -> ClusterDependents.NONE, time),
-            () -> new EventBacklog.Status(true, 0, 0, 0, 0),
-            unusedAlertStore(time),
-            stub(ChannelService.class, List::of),
-            new ScheduledSteps(),
-            stub(LinkHealth.class, () -> Optional.of(commitTime)),
-            List::of,
-            List::of,
-            Optional::empty,
-            stub(DependentService.class, () -> ClusterDependents.NONE),
-            time);
+    AlertMonitor monitor = new AlertMonitor();
+    monitor.live = stub(LiveClusterViews.class, () -> List.of(orders));
+    monitor.monitoring = stub(MonitoringService.class, Optional::empty);
+    monitor.readiness = stub(ReadinessService.class, Optional::empty);
+    monitor.incidentService = stub(IncidentService.class, List::of);
+    monitor.chartService =
+        stub(
+            ChartService.class,
+            () ->
+                Optional.<Object>ofNullable(days.poll())
+                    .orElseThrow(() -> new HistoryUnavailableException(new SQLException())));
+    monitor.instanceRegistry = List::of;
+    monitor.circuitBreaker =
+        stub(CircuitBreakerService.class, () -> new CircuitBreakerState("one", true, null));
+    monitor.approvalService = stub(ApprovalService.class, List::of);
+    monitor.switchoverScheduler = stub(SwitchoverScheduler.class, List::of);
+    monitor.regionMoves = stub(RegionMoveService.class, Set::of);
+    monitor.redisHealth = () -> true;
+    monitor.polls = new LoadBalancerPolls(_ -> ClusterDependents.NONE, time);
+    monitor.eventBacklog = () -> new EventBacklog.Status(true, 0, 0, 0, 0);
+    monitor.channelService = stub(ChannelService.class, List::of);
+    monitor.steps = new ScheduledSteps();
+    monitor.links = stub(LinkHealth.class, () -> Optional.of(commitTime));
+    monitor.degradations = List::of;
+    monitor.peerViews = List::of;
+    monitor.group = Optional::empty;
+    monitor.dependents = stub(DependentService.class, () -> ClusterDependents.NONE);
+    monitor.time = time;
 
     for (int hour = 0; hour < 2; hour++) {
       assertThat(monitor.collectFacts(List.of()).clusters())
-          .containsExactly(
-              new ClusterAlertFacts(
-                  orders, null, List.of(), latencyBaseline, commitTime, List.of()));
+          .containsExactly(Fleets.withLatency(orders, latencyBaseline, commitTime));
       time.pass(Duration.ofHours(1));
     }
   }
@@ -99,17 +90,5 @@ class AlertMonitorTest {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> result.get()));
-  }
-
-  private static StoredAlerts unusedAlertStore(ManualTime time) {
-    String key = Base64.getEncoder().encodeToString(new byte[32]);
-    return new StoredAlerts(
-        new AlertTransactions(new PGSimpleDataSource(), new ReadyDatabase()),
-        new ChannelRows(new JsonMapper(), SecretTools.cipher(key, null)),
-        List::of,
-        (_, _) -> {},
-        (_, _) -> {},
-        () -> new UUID(0, 0),
-        time);
   }
 }

@@ -170,8 +170,8 @@ class ControlDatabaseOutageNotifierTest {
     notifier.onAvailable(true);
     time.pass(Duration.ofMinutes(1));
     notifier.onAvailable(false);
-    peerViews.add(peerView("one"));
-    peerViews.add(peerView("two"));
+    peerViews.add(peerView("one", Diagnosis.Kind.HEALTHY, Duration.ZERO));
+    peerViews.add(peerView("two", Diagnosis.Kind.HEALTHY, Duration.ZERO));
 
     assertThat(simulateOutage(300)).isEmpty();
     peerViews.removeLast();
@@ -220,16 +220,7 @@ class ControlDatabaseOutageNotifierTest {
       String peer, Diagnosis.Kind diagnosis, int ageSeconds, int messages)
       throws InterruptedException {
     loseLeaderAndPrimary();
-    peerViews.add(
-        new PeerView(
-            peer,
-            clusters.getFirst().id(),
-            "orders",
-            1,
-            diagnosis,
-            "",
-            List.of(),
-            Duration.ofSeconds(ageSeconds)));
+    peerViews.add(peerView(peer, diagnosis, Duration.ofSeconds(ageSeconds)));
     assertThat(simulateOutage(60)).hasSize(messages);
   }
 
@@ -253,16 +244,9 @@ class ControlDatabaseOutageNotifierTest {
         name, new UUID(0, 2), false, Fleets.START_TIME, Duration.ZERO, true, null, false, null);
   }
 
-  private static PeerView peerView(String instanceName) {
-    return new PeerView(
-        instanceName,
-        new ClusterId(new UUID(0, 3)),
-        "orders",
-        1,
-        Diagnosis.Kind.HEALTHY,
-        "",
-        List.of(),
-        Duration.ZERO);
+  private static PeerView peerView(String instance, Diagnosis.Kind diagnosis, Duration age) {
+    ClusterId orders = Fleets.viewWithoutPrimary("orders").id();
+    return new PeerView(instance, orders, "orders", 1, diagnosis, "", List.of(), age);
   }
 
   private List<String> simulateOutage(int seconds) throws InterruptedException {

@@ -3,14 +3,13 @@ package org.failoverdashboard.alerting.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
-import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.fixtures.deployment.Commands;
 
 /**
  * The mail server Exim, as Debian has it, with STARTTLS at one port and TLS from the beginning at
@@ -18,7 +17,6 @@ import org.failoverdashboard.embedded.PortAllocator;
  */
 final class Exim implements AutoCloseable {
   private static final String PROGRAM = "exim4";
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
   private final int startTlsPort = PortAllocator.shared().next();
   private final int tls = PortAllocator.shared().next();
@@ -78,31 +76,26 @@ final class Exim implements AutoCloseable {
   }
 
   /** By openssl: Debian's Exim reads no key of this kind as Java writes it. */
-  private static void createCertificate(Path certificate, Path key) throws IOException {
-    Process openssl =
-        new ProcessBuilder(
-                "openssl",
-                "req",
-                "-x509",
-                "-newkey",
-                "ec",
-                "-pkeyopt",
-                "ec_paramgen_curve:prime256v1",
-                "-nodes",
-                "-days",
-                "2",
-                "-subj",
-                "/CN=mail",
-                "-addext",
-                "subjectAltName=IP:127.0.0.1",
-                "-keyout",
-                key.toString(),
-                "-out",
-                certificate.toString())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(openssl.onExit().join().exitValue()).as(output).isZero();
+  private static void createCertificate(Path certificate, Path key) {
+    Commands.output(
+        "openssl",
+        "req",
+        "-x509",
+        "-newkey",
+        "ec",
+        "-pkeyopt",
+        "ec_paramgen_curve:prime256v1",
+        "-nodes",
+        "-days",
+        "2",
+        "-subj",
+        "/CN=mail",
+        "-addext",
+        "subjectAltName=IP:127.0.0.1",
+        "-keyout",
+        key.toString(),
+        "-out",
+        certificate.toString());
   }
 
   private static Process start(Path configuration, Path outputFile) throws IOException {
@@ -139,13 +132,12 @@ final class Exim implements AutoCloseable {
   }
 
   void awaitReady() throws IOException, InterruptedException {
-    SystemTime time = new SystemTime();
-    long limit = time.nanoTime() + START_TIMEOUT.toNanos();
-    while (!Files.exists(log) || !Files.readString(log).contains("daemon started")) {
-      assertThat(process.isAlive()).as("Exim runs").isTrue();
-      assertThat(time.nanoTime()).as("Exim starts in time").isLessThan(limit);
-      time.sleep(Duration.ofMillis(50));
-    }
+    Eventually.holds(
+        "the start of Exim",
+        () -> {
+          assertThat(process.isAlive()).as("Exim runs").isTrue();
+          return Files.exists(log) && Files.readString(log).contains("daemon started");
+        });
   }
 
   @Override

@@ -34,11 +34,7 @@ class HttpSenderTest {
   private static final String TRUST_STORE_PROPERTY = "javax.net.ssl.trustStore";
 
   private final Receiver receiver = new Receiver();
-  private final HttpSender sender =
-      new HttpSender(
-          new JsonMapper(),
-          TrustedCertificates.sslContext(Optional.empty(), ""),
-          OutboundHttp.DEFAULT);
+  private final HttpSender sender = senderTrusting(Optional.empty());
 
   @AfterEach
   void close() {

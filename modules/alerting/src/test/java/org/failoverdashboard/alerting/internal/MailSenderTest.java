@@ -25,8 +25,8 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.ChannelType;
-import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
+import org.failoverdashboard.alerting.domain.Fleets;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.domain.Notification.Occasion;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
@@ -176,7 +176,7 @@ class MailSenderTest {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         receivedLines.add(line);
         if (line.equals("DATA")) {
-          reply(client, "354 go on");
+          reply(client, "354 send the message");
         } else if (line.equals(".")) {
           if (dataReply != null) {
             reply(client, dataReply);
@@ -207,20 +207,7 @@ class MailSenderTest {
   }
 
   private DeliveryResult send(MailSender sender, int port, Occasion occasion, String password) {
-    Alert alert =
-        new Alert(
-            new UUID(0, 1),
-            "orders",
-            "lag",
-            Severity.WARNING,
-            "<b>späť</b>\r\nBcc: eve@example.com",
-            "orders",
-            null,
-            List.of(),
-            time.now(),
-            null,
-            null,
-            List.of());
+    Alert alert = Fleets.lagAlert("<b>späť</b>\r\nBcc: eve@example.com");
     ChannelTarget target =
         new ChannelTarget(
             ChannelType.EMAIL,

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.ChannelType;
-import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
+import org.failoverdashboard.alerting.domain.Fleets;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
@@ -82,20 +82,7 @@ class MailServerIT {
   }
 
   private DeliveryResult send(String address, String password, Optional<Path> caFile) {
-    Alert alert =
-        new Alert(
-            new UUID(0, 1),
-            "orders",
-            "lag",
-            Severity.WARNING,
-            "far behind",
-            "orders",
-            null,
-            List.of(),
-            time.now(),
-            null,
-            null,
-            List.of());
+    Alert alert = Fleets.lagAlert("far behind");
     ChannelTarget target =
         new ChannelTarget(
             ChannelType.EMAIL,

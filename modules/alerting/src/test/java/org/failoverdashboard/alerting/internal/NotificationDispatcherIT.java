@@ -60,7 +60,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.failoverdashboard.regions.standalone.SecretTools;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -77,7 +77,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("alerts")
 class NotificationDispatcherIT {
-  private static final Actor ANN = Actor.person("ann");
+  private static final Actor ANN = Actor.user("ann");
   private static final LiveClusterViews NO_CLUSTERS =
       new LiveClusterViews() {
         @Override
@@ -438,7 +438,7 @@ class NotificationDispatcherIT {
     assertThat(strictReceiver.acceptedBodies().getFirst().toString())
         .contains("catalog")
         .doesNotContain("orders");
-    leaderDeliversUntil(() -> findChannel("strict").toldAt() != null);
+    leaderDeliversUntil(() -> findChannel("strict").lastDeliveryAt() != null);
     assertThat(findChannel("strict").trouble()).startsWith("The receiver returned HTTP 400");
 
     leaderDeliversUntil(() -> strictReceiver.acceptedBodies().size() == 2);
@@ -458,7 +458,7 @@ class NotificationDispatcherIT {
     assertThat(strictReceiver.acceptedBodies()).isEmpty();
 
     Instant start = time.now();
-    leaderDeliversUntil(() -> findChannel("strict").toldAt() != null);
+    leaderDeliversUntil(() -> findChannel("strict").lastDeliveryAt() != null);
 
     assertThat(time.now()).isBefore(start.plusSeconds(4));
     assertThat(strictReceiver.acceptedBodies()).hasSize(1);
@@ -514,7 +514,7 @@ class NotificationDispatcherIT {
     Receiver right = createChannel("here", ChannelType.WEBHOOK);
     oldReceiver.resume();
     Instant start = time.now();
-    leaderDeliversUntil(() -> findChannel("here").toldAt() != null);
+    leaderDeliversUntil(() -> findChannel("here").lastDeliveryAt() != null);
     assertThat(time.now()).isBefore(start.plusSeconds(4));
     assertThat(right.acceptedBodies()).hasSize(1);
     assertThat(findChannel("here").failures()).isZero();
@@ -563,7 +563,7 @@ class NotificationDispatcherIT {
       channels.save("mail", new ChannelForm(null, address, null, null, "me@example.com", to), ANN);
       openAlerts();
 
-      leaderDeliversUntil(() -> findChannel("mail").toldAt() != null);
+      leaderDeliversUntil(() -> findChannel("mail").lastDeliveryAt() != null);
       assertThat(findChannel("mail").trouble()).endsWith("but not for bob@example.com");
       assertThat(findChannel("mail").failures()).isZero();
     }
@@ -577,7 +577,7 @@ class NotificationDispatcherIT {
         "update alert_channel set sealed_target = sealed_target || '\\x00' where name = 'closed'");
 
     assertThat(channels.targets(false)).containsOnlyKeys("open");
-    assertThat(findChannel("closed").failures()).as("whoever leads may read it").isZero();
+    assertThat(findChannel("closed").failures()).as("the leader may be able to read it").isZero();
     assertThat(channels.targets(true)).containsOnlyKeys("open");
     assertThat(findChannel("closed").trouble())
         .startsWith("The channel address cannot be decrypted");

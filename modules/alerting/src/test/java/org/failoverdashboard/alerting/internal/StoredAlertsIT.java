@@ -31,7 +31,7 @@ import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.history.api.incidents.Incident.Assignee;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.failoverdashboard.regions.standalone.SecretTools;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("alerts")
 class StoredAlertsIT {
   private static final Actor INSTANCE_ACTOR = Actor.observer("one");
-  private static final Actor ANN = Actor.person("ann");
+  private static final Actor ANN = Actor.user("ann");
   private static final AlertChange LAG_OPENED =
       new AlertChange.Opened(
           AlertRules.RULES.stream().filter(it -> it.id().equals("lag")).findFirst().orElseThrow(),
@@ -136,12 +136,12 @@ class StoredAlertsIT {
     Alert alert = single(alerts.open());
     alerts.acknowledge(alert.id(), ANN, "I look");
 
-    Alert acknowledgedAlert = alerts.acknowledge(alert.id(), Actor.person("bob"), "ann sleeps");
+    Alert acknowledgedAlert = alerts.acknowledge(alert.id(), Actor.user("bob"), "ann sleeps");
 
     assertThat(acknowledgedAlert.acknowledged())
         .extracting(Alert.Acknowledged::by, Alert.Acknowledged::reason)
         .containsExactly("bob", "ann sleeps");
-    assertThat(recordedEvents.getLast().actor()).isEqualTo(Actor.person("bob"));
+    assertThat(recordedEvents.getLast().actor()).isEqualTo(Actor.user("bob"));
   }
 
   /** Who says on an incident that they have it is not asked for its alerts again, nor rung up. */
@@ -156,7 +156,7 @@ class StoredAlertsIT {
     Alert alert = single(alerts.open());
     assertThat(alert.acknowledged()).extracting(Alert.Acknowledged::by).isEqualTo("ann");
 
-    Assignee bob = new Assignee(Actor.person("bob"), time.now());
+    Assignee bob = new Assignee(Actor.user("bob"), time.now());
     alerts.applyChanges(List.of(new AlertChange.IncidentAssigned(alert, bob)), INSTANCE_ACTOR);
     alerts.applyChanges(List.of(new AlertChange.IncidentAssigned(alert, bob)), INSTANCE_ACTOR);
     assertThat(recordedEvents)

@@ -52,11 +52,10 @@ final class AlertsCommand extends ViewCommand {
         label(alert, "severity"),
         state,
         text(alert, "cluster"),
-        // An earlier server sends no description.
-        text(alert, alert.has("description") ? "description" : "summary"));
+        text(alert, "description"));
   }
 
-  @Command(name = "acknowledge", aliases = "ack", description = "Acknowledge an open alert.")
+  @Command(name = "acknowledge", description = "Acknowledge an open alert.")
   static final class Acknowledge extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The alert's ID.")
     String id = "";

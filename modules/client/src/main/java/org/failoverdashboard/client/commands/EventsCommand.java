@@ -20,7 +20,7 @@ final class EventsCommand extends ViewCommand {
   @Nullable String cluster;
 
   @Option(
-      names = {"--incident", "--operation"},
+      names = "--incident",
       paramLabel = "ID",
       description = "List only the events of this incident or operation.")
   String correlation = "";

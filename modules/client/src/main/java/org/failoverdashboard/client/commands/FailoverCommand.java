@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
     })
 final class FailoverCommand extends OperationCommand {
   @Option(
-      names = {"--target", "--candidate"},
+      names = "--target",
       paramLabel = "NODE",
       description = "The new primary. Default: the best standby.")
   @Nullable String target;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.StoredNames;
 
 /** Formats the fields of API responses. A null or missing field yields an empty string. */
 final class Fields {
@@ -44,7 +45,7 @@ final class Fields {
   static <E extends Enum<E>> String describe(
       JsonNode object, String field, E[] constants, Function<E, String> description) {
     return Stream.of(constants)
-        .filter(constant -> constant.name().equals(text(object, field)))
+        .filter(constant -> StoredNames.of(constant).equals(text(object, field)))
         .map(description)
         .findFirst()
         .orElse(label(object, field));

@@ -106,9 +106,7 @@ abstract class JobCommand extends PlannedCommand {
         description = "Switch back to the original primary at the end.")
     boolean switchBack;
 
-    @Option(
-        names = {"--pending-only", "--pending"},
-        description = "Restart only nodes with a pending restart.")
+    @Option(names = "--pending-only", description = "Restart only nodes with a pending restart.")
     boolean pendingOnly;
 
     @Option(

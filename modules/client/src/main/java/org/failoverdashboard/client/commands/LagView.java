@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.Table;
 
-/** Formats the cause and forecast of a standby's lag. An earlier server reports neither. */
+/** Formats the cause and forecast of a standby's lag. */
 final class LagView {
   private LagView() {}
 

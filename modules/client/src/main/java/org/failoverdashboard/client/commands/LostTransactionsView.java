@@ -63,13 +63,8 @@ final class LostTransactionsView {
                 timestamp(item, "committed_at"),
                 text(item, "xid"),
                 String.join(", ", item.findValuesAsText("table"))));
-    // An older server does not say whether its count is complete.
-    String headline =
-        report
-            .path("summary")
-            .asText("At least " + text(report, "transaction_count") + " transactions");
     return "%s on %s after %s."
-            .formatted(headline, text(report, "node"), text(report, "diverged_at"))
+            .formatted(text(report, "summary"), text(report, "node"), text(report, "diverged_at"))
         + optionalLine("Saved on its host in ", text(report, "saved/directory"))
         + optionalLine("\n", tables.orElse(""))
         + optionalLine("\n", transactionTable.orElse(""))

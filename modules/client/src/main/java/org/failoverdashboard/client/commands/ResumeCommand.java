@@ -2,7 +2,6 @@ package org.failoverdashboard.client.commands;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.failoverdashboard.client.ApiClient;
-import org.failoverdashboard.client.ApiException;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.JsonTrees;
@@ -29,13 +28,7 @@ final class ResumeCommand extends ChangeCommand {
 
   /** Asks only on a terminal, so that scripts need no {@code --yes}. */
   private void confirmPreview(ClientSession session) {
-    JsonNode preview;
-    try {
-      preview = session.api().get(ApiClient.path("clusters", cluster, "resume-preview"));
-    } catch (ApiException e) {
-      // An older server has no preview. The request to resume reports any other error.
-      return;
-    }
+    JsonNode preview = session.api().get(ApiClient.path("clusters", cluster, "resume-preview"));
     session.terminal().printError(preview.path("summary").asText());
     if (preview.path("fails_over").asBoolean()
         && !confirmation.dryRun

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 final class SwitchoverCommand extends OperationCommand {
 
   @Option(
-      names = {"--target", "--candidate"},
+      names = "--target",
       paramLabel = "NODE",
       description = "The new primary. Default: the best standby.")
   @Nullable String target;

@@ -19,12 +19,12 @@ import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.common.network.CidrRange;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.regions.api.edits.ClusterDiscovery;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.postgres.ServerFacts;
 import org.failoverdashboard.regions.api.postgres.TopologyWalker;
+import org.failoverdashboard.regions.domain.DiscoveryForms;
 import org.jspecify.annotations.Nullable;
 
 /** Finds a cluster's hosts over SSH, and matches them with the inventory. Changes nothing. */
@@ -220,23 +220,22 @@ final class ClusterFinder {
                     "PostgreSQL is not running at "
                         + start
                         + ". Start it. To make it a new standby, add --standby-of CLUSTER."));
+    DiscoveryForm form =
+        new DiscoveryForm(
+            name,
+            start.host(),
+            start.port(),
+            null,
+            null,
+            null,
+            null,
+            "",
+            null,
+            addressOverrides,
+            true);
+    TopologyWalker walker = new TopologyWalker(this::queryServer, DiscoveryForms.addresses(form));
     DiscoveredCluster discovered =
-        ClusterDiscovery.discover(
-            new DiscoveryForm(
-                name,
-                start.host(),
-                start.port(),
-                null,
-                null,
-                null,
-                null,
-                "",
-                null,
-                addressOverrides,
-                true),
-            start,
-            startServer,
-            this::queryServer);
+        DiscoveryForms.proposal(form, walker.from(start, startServer), true);
     if (startServer.inRecovery()
         && !inspect(start).values("manager").isEmpty()
         && Objects.requireNonNull(discovered.cluster().nodes()).stream()

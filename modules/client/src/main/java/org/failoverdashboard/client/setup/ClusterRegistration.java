@@ -35,13 +35,13 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
   /** Returns the address from which the responding instance reaches a node. */
   String dashboardAddress(Member member) {
     return requireMatch(
-        session.api().get("/admission?host=" + member.address().host()).path("hba").asText(),
+        session.api().get("/node-setup?host=" + member.address().host()).path("hba").asText(),
         " ([0-9a-f.:]+)/\\d+ ",
         "its address for " + member.address().host());
   }
 
   boolean runsInContainer() {
-    return session.api().get("/admission").path("in_container").asBoolean();
+    return session.api().get("/node-setup").path("in_container").asBoolean();
   }
 
   private static String requireMatch(String response, String pattern, String description) {
@@ -151,7 +151,7 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
   void enableSynchronousReplication(String goal, @Nullable NoStandbyAction action) {
     String path =
         path(
-            "lose-nothing?goal="
+            "synchronous-replication?goal="
                 + goal
                 + (action == null ? "" : "&on_no_standby=" + action.word()));
     retry(() -> session.api().post(path, JsonTrees.object()));

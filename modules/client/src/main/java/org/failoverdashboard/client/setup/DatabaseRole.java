@@ -9,10 +9,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
-import javax.crypto.spec.SecretKeySpec;
 import org.failoverdashboard.common.secrets.Sha256;
 
 /**
@@ -64,16 +62,14 @@ record DatabaseRole(String name, String passwordHash, boolean superuser, boolean
           SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
               .generateSecret(new PBEKeySpec(normalized, salt, iterations, 256))
               .getEncoded();
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(saltedPassword, "HmacSHA256"));
       Base64.Encoder base64 = Base64.getEncoder();
       return "SCRAM-SHA-256$%s:%s$%s:%s"
           .formatted(
               iterations,
               base64.encodeToString(salt),
               base64.encodeToString(
-                  Sha256.digest().digest(mac.doFinal("Client Key".getBytes(UTF_8)))),
-              base64.encodeToString(mac.doFinal("Server Key".getBytes(UTF_8))));
+                  Sha256.digest().digest(Sha256.hmac(saltedPassword, "Client Key"))),
+              base64.encodeToString(Sha256.hmac(saltedPassword, "Server Key")));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("This Java runtime lacks PBKDF2", e);
     }

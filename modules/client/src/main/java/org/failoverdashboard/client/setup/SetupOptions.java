@@ -2,7 +2,6 @@ package org.failoverdashboard.client.setup;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.OnOff;
+import org.failoverdashboard.common.text.UnicodeText;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -180,10 +180,11 @@ public final class SetupOptions {
       return List.of();
     }
     try (InputStream in = Files.newInputStream(passwordFile)) {
-      return new String(in.readNBytes(4_096), StandardCharsets.UTF_8)
-          .replace("\uFEFF", "")
-          .lines()
-          .toList();
+      String text = UnicodeText.decode(in.readNBytes(4_096));
+      if (text.contains("\0") || text.contains("\uFFFD")) {
+        throw ClientException.usage(passwordFile + " is not valid UTF-8. Save it as UTF-8.");
+      }
+      return text.lines().toList();
     } catch (IOException e) {
       throw ClientException.usage(
           "Cannot read " + passwordFile + ". Check that the file exists and is readable.", e);

@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.ApiClient;
-import org.failoverdashboard.client.ApiException;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.JsonTrees;
@@ -189,14 +188,9 @@ public final class SetupPlanner {
   }
 
   private Stream<String> groupAddresses() {
-    try {
-      return api.get("/group").findValuesAsText("address").stream()
-          .map(it -> it.replaceAll("^\\[|]?:\\d+$", ""))
-          .filter(DashboardAddresses::isValid);
-    } catch (ApiException _) {
-      // Earlier releases have no groups. The final check names an instance that cannot log in.
-      return Stream.empty();
-    }
+    return api.get("/group").findValuesAsText("address").stream()
+        .map(it -> it.replaceAll("^\\[|]?:\\d+$", ""))
+        .filter(DashboardAddresses::isValid);
   }
 
   private void planRegions(Collection<String> codes) {

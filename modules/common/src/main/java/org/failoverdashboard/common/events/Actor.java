@@ -6,7 +6,7 @@ package org.failoverdashboard.common.events;
  * @param kind {@code person}, {@code key}, {@code observer} or {@code rule}
  */
 public record Actor(String kind, String name) {
-  public static Actor person(String name) {
+  public static Actor user(String name) {
     return new Actor("person", name);
   }
 

@@ -3,9 +3,14 @@ package org.failoverdashboard.common.network;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A host name or IP address with a TCP port. */
 public record HostPort(String host, int port) {
+  /** A host that is safe in a JDBC address, where other characters have a meaning. */
+  public static final Pattern HOST_PATTERN =
+      Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?");
+
   private static final Pattern ADDRESS_PATTERN =
       Pattern.compile("([A-Za-z0-9][\\w.-]{0,252})(?::(\\d{1,5}))?");
 
@@ -28,6 +33,13 @@ public record HostPort(String host, int port) {
     return port < 1 || port > 65_535
         ? Optional.empty()
         : Optional.of(new HostPort(match.group(1), port));
+  }
+
+  /** Parses exactly {@code host:port}; null for any other text. */
+  public static @Nullable HostPort parseWithPort(String text) {
+    return parse(text, 0)
+        .filter(it -> text.equals(text.strip()) && HOST_PATTERN.matcher(it.host).matches())
+        .orElse(null);
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -32,6 +33,17 @@ public final class TrustedCertificates {
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       managers.init(file.isEmpty() ? null : loadKeyStore(file.get()));
       return managers;
+    } catch (GeneralSecurityException e) {
+      throw new IOException("the file contains no usable certificate", e);
+    }
+  }
+
+  /** Trusts only the CAs of {@link #of}. Liberty's default trusts only its own certificate. */
+  public static SSLSocketFactory socketFactory(Optional<String> file) throws IOException {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, of(file.map(Path::of)).getTrustManagers(), null);
+      return context.getSocketFactory();
     } catch (GeneralSecurityException e) {
       throw new IOException("the file contains no usable certificate", e);
     }

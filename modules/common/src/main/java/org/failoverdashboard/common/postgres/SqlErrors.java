@@ -3,6 +3,7 @@ package org.failoverdashboard.common.postgres;
 import java.sql.SQLException;
 import java.util.Arrays;
 import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.ExceptionCauses;
 import org.jspecify.annotations.Nullable;
 
 /** Classifies errors of the control database by SQLSTATE (PostgreSQL manual, appendix A). */
@@ -61,12 +62,7 @@ public final class SqlErrors {
 
   /** Returns the first SQL error among the error and its causes; null if there is none. */
   public static @Nullable SQLException sqlCause(Throwable error) {
-    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-      if (cause instanceof SQLException sql) {
-        return sql;
-      }
-    }
-    return null;
+    return ExceptionCauses.find(error, SQLException.class).orElse(null);
   }
 
   private static boolean hasSqlState(SQLException failure, String... prefixes) {

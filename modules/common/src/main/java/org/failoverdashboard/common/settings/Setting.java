@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 public enum Setting {
   CONF(TEXT, "<`conf`>", "Configuration directory; environment only"),
   DATA(TEXT, "<`data`; in a checkout `~/.failover-dashboard`>", "Data directory, or use `--data`"),
-  INSTANCE(TEXT, "<host name>", "Unique instance name", "failover.observer"),
-  INSTANCE_REGION(TEXT, "", "Region code, for the instance quorum", "failover.observer.region"),
+  INSTANCE(TEXT, "<host name>", "Unique instance name"),
+  INSTANCE_REGION(TEXT, "", "Region code, for the instance quorum"),
   HEAP_MEGABYTES(atLeast(256), "<a quarter of memory>", "Maximum heap"),
   TUNING(oneOf("small", "large"), "<automatic>", "JVM tuning"),
   LOG_FORMAT(oneOf("simple", "json"), "simple", "Log format"),
@@ -120,11 +120,7 @@ public enum Setting {
   METRICS_PASSWORD(SECRET, "<generated>", "Password of `metrics`"),
   ADMIN_CENTER_PASSWORD(SECRET, "", "Enables the Admin Center"),
   SESSION_IDLE(duration("PT15M", "PT12H"), "PT2H", "Idle timeout of sessions"),
-  TEMPORARY_PASSWORD_LIFETIME(
-      duration("PT1H", "P90D"),
-      "P7D",
-      "Temporary password validity",
-      "failover.given.password.life"),
+  TEMPORARY_PASSWORD_LIFETIME(duration("PT1H", "P90D"), "P7D", "Temporary password validity"),
   PASSWORD_ITERATIONS(
       number("a whole number", 1_000, 5_000_000).strict(),
       "210000",
@@ -132,8 +128,7 @@ public enum Setting {
   SIGN_IN_PASSWORDS(BOOLEAN, "true", "Allows password sign-in and HTTP Basic, also for `admin`"),
   LIMITS_REQUESTS_PER_SECOND(
       COUNT, "1000", "Request limit; 0 disables", "failover.limits.requests-per-second"),
-  LIMITS_WEBSOCKETS_PER_USER(
-      COUNT, "1000", "WebSocket limit; 0 disables", "failover.limits.websockets-per-person"),
+  LIMITS_WEBSOCKETS_PER_USER(COUNT, "1000", "WebSocket limit; 0 disables"),
 
   OIDC_ISSUER(TEXT, "", "Issuer URL; enables OpenID Connect. Needs HTTPS except on localhost"),
   OIDC_CLIENT_ID(TEXT, "", "Client ID; required"),
@@ -151,7 +146,7 @@ public enum Setting {
       TEXT, "false", "`true` requires StartTLS; needed for `ldap://` except on localhost"),
   LDAP_BIND_DN(TEXT, "<anonymous>", "Search account"),
   LDAP_BIND_PASSWORD(SECRET, "", "Password of the search account"),
-  LDAP_USERS(TEXT, "", "User search base; required", "failover.ldap.people"),
+  LDAP_USERS(TEXT, "", "User search base; required"),
   LDAP_FILTER(TEXT, "(uid={0})", "User search filter"),
   LDAP_ID_ATTRIBUTE(TEXT, "<`entryUUID` or `objectGUID`>", "Permanent ID; falls back to the DN"),
   LDAP_GROUPS_ATTRIBUTE(TEXT, "memberOf", "Group attribute"),
@@ -221,7 +216,9 @@ public enum Setting {
     this.defaultText = defaultText;
     this.description = description;
     this.property =
-        property.isEmpty() ? standardName().toLowerCase(Locale.ROOT).replace('_', '.') : property;
+        property.isEmpty()
+            ? "failover." + name().toLowerCase(Locale.ROOT).replace('_', '.')
+            : property;
   }
 
   /** Returns the settings that users may set. The launcher and Liberty supply the others. */
@@ -250,14 +247,9 @@ public enum Setting {
     return property;
   }
 
-  /** Returns the environment variable that the application reads. */
+  /** Returns the name in the environment, in {@code failover.conf} and in the manual. */
   public String variable() {
     return property.replace('.', '_').replace('-', '_').toUpperCase(Locale.ROOT);
-  }
-
-  /** Returns the name in the manual, which for a renamed setting is an alias of the variable. */
-  public String standardName() {
-    return "FAILOVER_" + name();
   }
 
   /** Returns the configured text or, if that is missing or blank, the default. */
@@ -304,9 +296,6 @@ public enum Setting {
     }
     message += ", but is \"" + text + "\".";
     message += text(null).map(value -> " Correct it, or unset it to use " + value + ".").orElse("");
-    if (!variable().equals(standardName())) {
-      message += " This setting is also named " + standardName() + ".";
-    }
     return new IllegalArgumentException(message, cause);
   }
 }

@@ -35,7 +35,7 @@ class SettingTest {
   void rejection() {
     assertThat(Setting.ADMIN_PASSWORD.text(null)).isEmpty();
     assertThatThrownBy(() -> Setting.INSTANCE.parse(String.class, null))
-        .hasMessageStartingWith("FAILOVER_OBSERVER is not set");
+        .hasMessageStartingWith("FAILOVER_INSTANCE is not set");
   }
 
   @Test
@@ -73,7 +73,7 @@ class SettingTest {
     assertThatThrownBy(() -> setting.parse(Object.class, text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(
-            setting.standardName(), '"' + text + '"', range, "to use " + setting.defaultText());
+            setting.variable(), '"' + text + '"', range, "to use " + setting.defaultText());
   }
 
   @ParameterizedTest
@@ -108,17 +108,5 @@ class SettingTest {
     assertThatThrownBy(() -> Setting.SECRET_KEY.check("hunter2!"))
         .hasMessageNotContaining("hunter2")
         .hasNoCause();
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "INSTANCE, FAILOVER_OBSERVER",
-    "INSTANCE_REGION, FAILOVER_OBSERVER_REGION",
-    "LDAP_USERS, FAILOVER_LDAP_PEOPLE",
-    "LIMITS_WEBSOCKETS_PER_USER, FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON",
-    "TEMPORARY_PASSWORD_LIFETIME, FAILOVER_GIVEN_PASSWORD_LIFE"
-  })
-  void renamedSettingKeepsItsEnvironmentVariable(Setting setting, String variable) {
-    assertThat(Setting.ofVariable(variable)).contains(setting);
   }
 }

@@ -3,10 +3,7 @@ package org.failoverdashboard.core.api;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.core.domain.CandidateSelector;
-import org.failoverdashboard.core.domain.OperationBlockers;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +26,7 @@ public record Decision(
     List<PromotionCandidate> candidates,
     @Nullable DataLoss loss,
     List<GuardVeto> vetoes,
-    List<GuardVeto> lifted,
+    List<GuardVeto> overridden,
     List<InstanceVote> votes,
     @Nullable Duration expectedOutage) {
   /** Part of the reason if the primary did not crash. Stored incidents are matched against it. */
@@ -52,23 +49,13 @@ public record Decision(
   public Decision {
     candidates = List.copyOf(candidates);
     vetoes = List.copyOf(vetoes);
-    lifted = List.copyOf(lifted);
+    overridden = List.copyOf(overridden);
     votes = List.copyOf(votes);
   }
 
   /** Returns the best eligible candidate, regardless of guards. */
   public Optional<PromotionCandidate> bestCandidate() {
     return candidates.stream().filter(PromotionCandidate::eligible).findFirst();
-  }
-
-  /** Explains why the first candidate ranks above the second; null if there is no second. */
-  public @Nullable String rankingReason(Policy policy) {
-    return CandidateSelector.whyFirst(candidates, policy);
-  }
-
-  /** Returns what blocks the requested operation, with remedies. */
-  public List<OperationBlocker> obstacles() {
-    return OperationBlockers.of(this);
   }
 
   /** Creates a refusal that names no node and no candidates. */
@@ -81,12 +68,12 @@ public record Decision(
   /** Returns a copy with another outcome and reason. */
   public Decision with(DecisionOutcome newOutcome, String newReason) {
     return new Decision(
-        rule, newOutcome, newReason, subject, candidates, loss, vetoes, lifted, votes);
+        rule, newOutcome, newReason, subject, candidates, loss, vetoes, overridden, votes);
   }
 
   public Decision withExpectedOutage(Duration outage) {
     return new Decision(
-        rule, outcome, reason, subject, candidates, loss, vetoes, lifted, votes, outage);
+        rule, outcome, reason, subject, candidates, loss, vetoes, overridden, votes, outage);
   }
 
   public @Nullable Long expectedOutageMs() {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -26,10 +27,10 @@ public record DecisionContext(
     boolean failoverRunning,
     Duration sinceStart,
     @Nullable Duration sinceLastFailover,
-    @Nullable MassFailure storm,
-    @Nullable ManualFailoverRequest order,
+    @JsonProperty("storm") @Nullable MassFailure storm,
+    @JsonProperty("order") @Nullable ManualFailoverRequest order,
     List<Unfenced> unfenced,
-    @Nullable Integer electors,
+    @JsonProperty("electors") @Nullable Integer electors,
     @Nullable HookStatus hooks) {
   public DecisionContext {
     unfenced = List.copyOf(unfenced);
@@ -68,17 +69,7 @@ public record DecisionContext(
 
   /** Returns a copy with a manual failover request. */
   public DecisionContext withRequest(ManualFailoverRequest request) {
-    return new DecisionContext(
-        leading,
-        controlDatabaseUp,
-        failoverRunning,
-        sinceStart,
-        sinceLastFailover,
-        storm,
-        request,
-        unfenced,
-        electors,
-        hooks);
+    return copyWith(leading, controlDatabaseUp, failoverRunning, storm, request, electors);
   }
 
   /** Returns a copy in which the given time has passed. */
@@ -98,65 +89,35 @@ public record DecisionContext(
 
   /** Returns a copy in which this instance is the leader, for dry runs. */
   public DecisionContext ifLeading() {
-    return new DecisionContext(
-        true,
-        controlDatabaseUp,
-        failoverRunning,
-        sinceStart,
-        sinceLastFailover,
-        storm,
-        order,
-        unfenced,
-        electors,
-        hooks);
+    return copyWith(true, controlDatabaseUp, failoverRunning, storm, order, electors);
   }
 
   /** Returns a copy in which the control database is unavailable. */
   public DecisionContext ifControlDatabaseLost() {
-    return new DecisionContext(
-        leading,
-        false,
-        failoverRunning,
-        sinceStart,
-        sinceLastFailover,
-        storm,
-        order,
-        unfenced,
-        electors,
-        hooks);
+    return copyWith(leading, false, failoverRunning, storm, order, electors);
   }
 
   DecisionContext withElectors(int count) {
-    return new DecisionContext(
-        leading,
-        controlDatabaseUp,
-        failoverRunning,
-        sinceStart,
-        sinceLastFailover,
-        storm,
-        order,
-        unfenced,
-        count,
-        hooks);
+    return copyWith(leading, controlDatabaseUp, failoverRunning, storm, order, count);
   }
 
   /** Returns a copy in which no failover is in progress. */
   public DecisionContext withoutRunningFailover() {
-    return new DecisionContext(
-        leading,
-        controlDatabaseUp,
-        false,
-        sinceStart,
-        sinceLastFailover,
-        storm,
-        order,
-        unfenced,
-        electors,
-        hooks);
+    return copyWith(leading, controlDatabaseUp, false, storm, order, electors);
   }
 
   /** Returns a copy with the given mass failure; null for none. */
   public DecisionContext withMassFailure(@Nullable MassFailure massFailure) {
+    return copyWith(leading, controlDatabaseUp, failoverRunning, massFailure, order, electors);
+  }
+
+  private DecisionContext copyWith(
+      boolean leading,
+      boolean controlDatabaseUp,
+      boolean failoverRunning,
+      @Nullable MassFailure massFailure,
+      @Nullable ManualFailoverRequest request,
+      @Nullable Integer voters) {
     return new DecisionContext(
         leading,
         controlDatabaseUp,
@@ -164,9 +125,9 @@ public record DecisionContext(
         sinceStart,
         sinceLastFailover,
         massFailure,
-        order,
+        request,
         unfenced,
-        electors,
+        voters,
         hooks);
   }
 

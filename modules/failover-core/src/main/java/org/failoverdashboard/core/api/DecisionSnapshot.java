@@ -2,14 +2,9 @@ package org.failoverdashboard.core.api;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.failoverdashboard.core.domain.CaughtUpStandbys;
-import org.failoverdashboard.core.domain.DecisionFacts;
-import org.failoverdashboard.core.domain.RuleTable;
-import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -51,11 +46,6 @@ public record DecisionSnapshot(
     this(observations, diagnosis, votes, circumstances, nowNanos, List.of(), List.of());
   }
 
-  /** Returns a copy in which these findings rank the standbys with the same data. */
-  public DecisionSnapshot rankedBy(Readiness readiness) {
-    return withDrawbacks(Drawback.of(readiness, this));
-  }
-
   public DecisionSnapshot withDrawbacks(List<Drawback> current) {
     return new DecisionSnapshot(
         observations, diagnosis, votes, circumstances, nowNanos, current, caughtUp);
@@ -68,11 +58,6 @@ public record DecisionSnapshot(
   /** Returns the observations of the published primary. */
   public Optional<NodeObservations> primary() {
     return observations.primary();
-  }
-
-  /** Returns the decision of the first matching rule in the {@link RuleTable}. */
-  public Decision decide() {
-    return RuleTable.decide(DecisionFacts.of(this));
   }
 
   /** Returns a copy with a manual failover request. */
@@ -140,19 +125,6 @@ public record DecisionSnapshot(
         .withDeadPrimary(observations, "assuming that the primary's host fails now");
   }
 
-  /** Returns a copy in which every node of a region has just failed and all instances agree. */
-  public DecisionSnapshot ifRegionLost(String region) {
-    Predicate<NodeObservations> inRegion = node -> node.node().region().equals(region);
-    DecisionSnapshot remainingSnapshot = withoutNodes(inRegion);
-    if (observations.primary().filter(inRegion).isPresent()) {
-      return remainingSnapshot.withDeadPrimary(
-          observations, "assuming that region " + region + " fails now");
-    }
-    return observations.nodes().stream().anyMatch(inRegion)
-        ? remainingSnapshot.withStandbysLost(region)
-        : remainingSnapshot;
-  }
-
   /** Returns a copy in which the given nodes are lost. The diagnosis is not updated. */
   public DecisionSnapshot without(Set<NodeId> lostNodes) {
     return withoutNodes(node -> lostNodes.contains(node.node().id()));
@@ -169,7 +141,8 @@ public record DecisionSnapshot(
         observations, diagnosis, votes, context, nowNanos, drawbacks, caughtUp);
   }
 
-  private DecisionSnapshot withoutNodes(Predicate<NodeObservations> isLost) {
+  /** Returns a copy in which the matching nodes are lost. The diagnosis is not updated. */
+  public DecisionSnapshot withoutNodes(Predicate<NodeObservations> isLost) {
     ClusterObservations remainingObservations =
         new ClusterObservations(
             observations.cluster(),
@@ -179,7 +152,8 @@ public record DecisionSnapshot(
     return with(remainingObservations);
   }
 
-  private DecisionSnapshot withDeadPrimary(ClusterObservations beforeFailure, String evidence) {
+  /** Returns a copy in which all instances diagnose a dead primary. */
+  public DecisionSnapshot withDeadPrimary(ClusterObservations beforeFailure, String evidence) {
     Diagnosis deadDiagnosis =
         new Diagnosis(
             Diagnosis.Kind.PRIMARY_DEAD,
@@ -197,43 +171,5 @@ public record DecisionSnapshot(
         nowNanos,
         drawbacks,
         CaughtUpStandbys.of(beforeFailure));
-  }
-
-  /**
-   * Diagnoses the loss of a region's standbys. A healthy primary continues unless too few
-   * synchronous standbys remain; any other diagnosis is kept.
-   */
-  private DecisionSnapshot withStandbysLost(String region) {
-    return switch (diagnosis.kind()) {
-      case HEALTHY, DEGRADED -> {
-        NodeId primary = Objects.requireNonNull(observations.cluster().primary());
-        Diagnosis newDiagnosis =
-            SynchronousQuorumCheck.whyPrimaryWaits(this, primary)
-                .map(shortfall ->
-                    new Diagnosis(
-                        Diagnosis.Kind.COMMITS_STALLED,
-                        primary,
-                        "no write would be acknowledged without region %s: commits %s"
-                            .formatted(region, shortfall)))
-                .orElseGet(() ->
-                    new Diagnosis(
-                        Diagnosis.Kind.DEGRADED,
-                        primary,
-                        "the primary would keep running without its standbys in " + region));
-        yield new DecisionSnapshot(
-            observations, newDiagnosis, votes, circumstances, nowNanos, drawbacks, caughtUp);
-      }
-      case COMMITS_STALLED,
-          WRITES_STALLED,
-          PRIMARY_SUSPECTED,
-          PRIMARY_UNREACHABLE,
-          PRIMARY_REJECTING,
-          PRIMARY_DEAD,
-          NO_PRIMARY,
-          FOLLOWING,
-          TWO_PRIMARIES,
-          UNKNOWN ->
-          this;
-    };
   }
 }

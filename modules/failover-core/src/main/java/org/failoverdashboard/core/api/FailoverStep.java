@@ -1,5 +1,7 @@
 package org.failoverdashboard.core.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+
 /** The steps of a failover or switchover, in execution order. Each is idempotent. */
 public enum FailoverStep {
   /** Make the former primary read-only and terminate its sessions, if it responds. */
@@ -7,7 +9,8 @@ public enum FailoverStep {
   /** Stop writes on the primary for a switchover. */
   QUIESCE("stopping writes on the primary"),
   /** Empty a standby's {@code primary_conninfo}, so that it receives no more WAL. */
-  CUT("detaching standbys"),
+  @JsonProperty("CUT")
+  DETACH("detaching standbys"),
   /** Promote a standby. At most one running node is promoted per term. */
   PROMOTE("promoting a standby"),
   /** Point a standby at the new primary. */
@@ -19,7 +22,8 @@ public enum FailoverStep {
   /** Rollback of a failover: restore a standby's previous upstream. */
   RESTORE("reattaching standbys"),
   /** Rollback of a failover: unfence the former primary. */
-  LIFT("unfencing the primary"),
+  @JsonProperty("LIFT")
+  UNFENCE("unfencing the primary"),
   /** Rollback of a switchover: re-enable writes on the quiesced primary. */
   RELEASE("re-enabling writes on the primary");
 

@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.api;
 
-import org.failoverdashboard.core.readiness.VerdictRules;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +33,5 @@ public record FailoverVerdict(FailoverState state, String reason, @Nullable Long
 
   public FailoverVerdict(FailoverState state, String reason) {
     this(state, reason, null);
-  }
-
-  /** Returns the verdict for a managed cluster whose primary does not accept writes. */
-  public static FailoverVerdict duringOutage(DecisionSnapshot snapshot) {
-    return VerdictRules.duringOutage(snapshot);
   }
 }

@@ -1,5 +1,7 @@
 package org.failoverdashboard.core.api;
 
+import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,5 +16,10 @@ public record GuardVeto(String guard, String reason, String override, @Nullable 
   /** Creates a veto that does not expire. */
   public GuardVeto(String guard, String reason, String override) {
     this(guard, reason, override, null);
+  }
+
+  /** Joins the reasons into one sentence. */
+  public static String reasons(List<GuardVeto> vetoes) {
+    return vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
   }
 }

@@ -1,12 +1,15 @@
 package org.failoverdashboard.core.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+
 /**
  * The phases of an incident in their order. Each is recorded once, as an event {@code
  * incident.<name in lower case>} in the cluster's stream, with the incident's id.
  */
 public enum IncidentPhase {
   /** A requested switchover has started. */
-  ORDERED,
+  @JsonProperty("ORDERED")
+  REQUESTED,
   /** The primary stopped accepting writes for a switchover. The outage starts here. */
   QUIESCED,
   /** This instance can no longer use the primary. The recovery time is measured from here. */

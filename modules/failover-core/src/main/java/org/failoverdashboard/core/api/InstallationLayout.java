@@ -33,11 +33,11 @@ public record InstallationLayout(
   }
 
   /**
-   * Returns the snapshot after the loss of a region's nodes, instances and group members.
+   * Returns the snapshot after the loss of a region's instances and group members.
    *
    * @param snapshot with one vote for each running instance
    */
-  public DecisionSnapshot ifRegionLost(DecisionSnapshot snapshot, String region) {
+  public DecisionSnapshot withoutRegion(DecisionSnapshot snapshot, String region) {
     List<InstanceVote> votes =
         snapshot.votes().stream()
             .filter(it -> !region.equals(instanceRegions.get(it.observer())))
@@ -57,7 +57,6 @@ public record InstallationLayout(
             snapshot.nowNanos(),
             snapshot.drawbacks(),
             snapshot.caughtUp());
-    return (losesControlDatabase(region) ? remaining.ifControlDatabaseLost() : remaining)
-        .ifRegionLost(region);
+    return losesControlDatabase(region) ? remaining.ifControlDatabaseLost() : remaining;
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Set;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param lifts the ids of the guards and rules to override, from {@link #OVERRIDABLE_GUARDS}
  */
 public record ManualFailoverRequest(
-    Actor actor, String reason, @Nullable NodeId target, Set<String> lifts) {
+    Actor actor, String reason, @Nullable NodeId target, @JsonProperty("lifts") Set<String> lifts) {
   /**
    * The guards and rules that a request can override. The others must be resolved instead:
    * competing primaries, a primary that accepts writes (use a switchover), a running failover, an

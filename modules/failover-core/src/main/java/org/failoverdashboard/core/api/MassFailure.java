@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 
 /**
@@ -11,7 +12,8 @@ import java.time.Duration;
  * @param lasting the time since the circuit breaker tripped
  * @param picture a clause that says where they fail and why that is not a region outage
  */
-public record MassFailure(int failing, int watched, Duration lasting, String picture) {
+public record MassFailure(
+    int failing, @JsonProperty("watched") int watched, Duration lasting, String picture) {
   /** Describes the mass failure for users. */
   public String describe() {
     return "%d of %d clusters are failing at once, %s".formatted(failing, watched, picture);

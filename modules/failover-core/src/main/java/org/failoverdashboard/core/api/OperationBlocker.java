@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +19,9 @@ public record OperationBlocker(
     String id,
     String reason,
     @Nullable String remedy,
-    @Nullable String lift,
+    @JsonProperty("lift") @Nullable String lift,
     @Nullable String risk,
-    List<SuggestedAction> acts) {
+    @JsonProperty("acts") List<SuggestedAction> acts) {
 
   /** An action that an operator can take to resolve an obstacle. */
   public enum SuggestedAction {

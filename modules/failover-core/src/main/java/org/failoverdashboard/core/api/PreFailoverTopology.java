@@ -71,30 +71,17 @@ public record PreFailoverTopology(
 
   /** Returns a copy with the given nodes in maintenance, so that no step changes them. */
   public PreFailoverTopology withMaintenance(Set<NodeId> nodes) {
-    return new PreFailoverTopology(
-        cluster.withNodesInMaintenance(nodes),
-        oldPrimary,
-        database,
-        position,
-        timeline,
-        waited,
-        mayLive,
-        order,
-        drawbacks);
+    return withCluster(cluster.withNodesInMaintenance(nodes));
   }
 
   /** Returns a copy in which exactly the given regions are closed. */
   public PreFailoverTopology withClosedRegions(Set<String> regions) {
+    return withCluster(cluster.withClosedRegions(regions));
+  }
+
+  public PreFailoverTopology withCluster(Cluster current) {
     return new PreFailoverTopology(
-        cluster.withClosedRegions(regions),
-        oldPrimary,
-        database,
-        position,
-        timeline,
-        waited,
-        mayLive,
-        order,
-        drawbacks);
+        current, oldPrimary, database, position, timeline, waited, mayLive, order, drawbacks);
   }
 
   /** Returns a copy with a new value of {@link #mayLive}. */

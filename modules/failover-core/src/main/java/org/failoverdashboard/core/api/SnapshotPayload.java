@@ -1,7 +1,6 @@
 package org.failoverdashboard.core.api;
 
 import java.util.Map;
-import org.failoverdashboard.core.domain.RecordMaps;
 
 /**
  * Converts a snapshot to and from an event payload, so that a decision can be replayed. The payload

@@ -34,17 +34,15 @@ public final class AdoptionRules {
    */
   public static Decision decide(DecisionSnapshot snapshot, NodeId requestedNode) {
     ClusterObservations observations = snapshot.observations();
-    List<GuardVeto> vetoes =
-        SwitchoverGuard.vetoes(snapshot).stream()
-            .filter(veto -> APPLICABLE_GUARDS.contains(veto.guard()))
-            .toList();
+    List<GuardVeto> vetoes = SwitchoverGuard.vetoes(snapshot, APPLICABLE_GUARDS);
     NodeObservations target = observations.node(requestedNode).orElse(null);
     if (!vetoes.isEmpty()) {
-      String reasons = vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
-      return refuse("adoption-vetoed", reasons, vetoes, snapshot);
+      return Decision.refusal(
+          "adoption-vetoed", GuardVeto.reasons(vetoes), vetoes, snapshot.votes());
     }
     if (target == null || !(target.acceptsWrites() || isFenced(observations, target))) {
-      return refuse("target-takes-no-writes", refusalReason(target), vetoes, snapshot);
+      return Decision.refusal(
+          "target-takes-no-writes", refusalReason(target), vetoes, snapshot.votes());
     }
     return new Decision(
         "adoption-ordered",
@@ -141,10 +139,5 @@ public final class AdoptionRules {
         .<DataLoss>map(
             bytes -> new DataLoss.AtRisk(bytes, "some rows exist only on the published primary"))
         .orElse(null);
-  }
-
-  private static Decision refuse(
-      String rule, String reason, List<GuardVeto> vetoes, DecisionSnapshot snapshot) {
-    return Decision.refusal(rule, reason, vetoes, snapshot.votes());
   }
 }

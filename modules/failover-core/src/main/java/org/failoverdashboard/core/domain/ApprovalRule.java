@@ -48,7 +48,7 @@ public final class ApprovalRule {
         decision.candidates(),
         loss,
         decision.vetoes(),
-        decision.lifted(),
+        decision.overridden(),
         decision.votes());
   }
 }

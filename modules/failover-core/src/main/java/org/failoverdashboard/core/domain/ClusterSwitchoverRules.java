@@ -1,7 +1,5 @@
 package org.failoverdashboard.core.domain;
 
-import static java.util.stream.Collectors.joining;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -87,7 +85,7 @@ public final class ClusterSwitchoverRules {
                             managerStatus.topology(), standby.says().topology())
                         : Optional.empty())
                 .orElse(null)
-            : vetoes.stream().map(GuardVeto::reason).collect(joining("; "));
+            : GuardVeto.reasons(vetoes);
     String reason =
         "%s becomes the main cluster, and %s its standby cluster; no acknowledged commit is lost"
             .formatted(standby.name(), mainSide.name());

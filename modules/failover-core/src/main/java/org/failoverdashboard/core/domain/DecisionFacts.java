@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
+import org.failoverdashboard.core.api.CaughtUpStandbys;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;

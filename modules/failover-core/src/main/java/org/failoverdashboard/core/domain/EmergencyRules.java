@@ -149,7 +149,7 @@ public final class EmergencyRules {
               risks.keySet());
       Decision decision = RuleTable.decide(facts);
       int known = risks.size();
-      for (OperationBlocker blocker : decision.obstacles()) {
+      for (OperationBlocker blocker : OperationBlockers.of(decision)) {
         String id = Objects.requireNonNullElse(blocker.lift(), blocker.id());
         if (OVERRIDES.contains(id)) {
           risks.putIfAbsent(id, blocker.reason());
@@ -165,7 +165,7 @@ public final class EmergencyRules {
   private static DecisionFacts facts(DecisionSnapshot snapshot, Set<String> accepted) {
     FailoverGuard.Vetoes vetoes = FailoverGuard.vetoes(snapshot);
     List<GuardVeto> standing = new ArrayList<>();
-    List<GuardVeto> lifted = new ArrayList<>(vetoes.lifted());
+    List<GuardVeto> lifted = new ArrayList<>(vetoes.overridden());
     for (GuardVeto veto : vetoes.standing()) {
       (WAIVED_GUARDS.contains(veto.guard()) || accepted.contains(veto.guard()) ? lifted : standing)
           .add(veto);

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.domain;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.StoredNames;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionContext;
@@ -100,7 +102,8 @@ public enum FailoverGuard {
       snapshot ->
           "a failover may lose data, so the policy waits %s for the primary to return"
               .formatted(UnitFormat.time(policy(snapshot).dataLossDelay()))),
-  NOT_ENOUGH_OBSERVERS(
+  @JsonProperty("NOT_ENOUGH_OBSERVERS")
+  NOT_ENOUGH_INSTANCES(
       "start more instances, lower observers_required in the policy, or fail over manually",
       snapshot -> {
         long agreeingVotes =
@@ -116,7 +119,8 @@ public enum FailoverGuard {
       }),
 
   /** When many clusters fail at once, a network problem on the monitoring side is more likely. */
-  STORM_BRAKE(
+  @JsonProperty("STORM_BRAKE")
+  CIRCUIT_BREAKER(
       "release the mass-failover circuit breaker, or fail over manually",
       snapshot -> {
         MassFailure massFailure = context(snapshot).storm();
@@ -126,14 +130,14 @@ public enum FailoverGuard {
       });
 
   /** The active vetoes, and those that an operator overrode. */
-  record Vetoes(List<GuardVeto> standing, List<GuardVeto> lifted) {}
+  record Vetoes(List<GuardVeto> standing, List<GuardVeto> overridden) {}
 
   /**
    * The guards that can become active during a failover. The others are checked only at its start,
    * except leadership, which every write to the failover log checks.
    */
   private static final Set<FailoverGuard> PERSISTENT_GUARDS =
-      EnumSet.of(PAUSED, PRIMARY_IN_MAINTENANCE, STORM_BRAKE);
+      EnumSet.of(PAUSED, PRIMARY_IN_MAINTENANCE, CIRCUIT_BREAKER);
 
   private final String overrideHint;
   private final Function<DecisionSnapshot, @Nullable String> reasonFunction;
@@ -159,7 +163,7 @@ public enum FailoverGuard {
   }
 
   public String id() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return StoredNames.of(this).toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   String override() {

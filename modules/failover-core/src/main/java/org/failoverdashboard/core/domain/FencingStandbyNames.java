@@ -106,8 +106,7 @@ public final class FencingStandbyNames {
   }
 
   /**
-   * Builds the value for a switchover, or for a fence if there is no term. A fence uses term 0, so
-   * that earlier releases can remove it.
+   * Builds the value for a switchover, or for a fence if there is no term. A fence uses term 0.
    *
    * @param commitLevel the previous {@code synchronous_commit}, if that is replaced too
    */

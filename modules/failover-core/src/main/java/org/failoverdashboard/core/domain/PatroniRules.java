@@ -62,8 +62,7 @@ public final class PatroniRules {
     }
     List<GuardVeto> vetoes = vetoes(snapshot);
     if (!vetoes.isEmpty()) {
-      String reasons = vetoes.stream().map(GuardVeto::reason).collect(joining("; "));
-      return decision(snapshot, "vetoed", DecisionOutcome.REFUSE, reasons, null, vetoes);
+      return Decision.refusal("vetoed", GuardVeto.reasons(vetoes), vetoes, snapshot.votes());
     }
     Cluster cluster = snapshot.cluster();
     Node targetNode = Optional.ofNullable(target).flatMap(cluster::node).orElse(null);
@@ -75,16 +74,14 @@ public final class PatroniRules {
       targetNode = bestTarget(targets, status).orElse(null);
       if (targetNode == null) {
         String reason = CandidateSelector.whyNone(targets);
-        return decision(snapshot, "no-target", DecisionOutcome.REFUSE, reason, null, List.of());
+        return Decision.refusal("no-target", reason, List.of(), snapshot.votes());
       }
     }
     return decide(snapshot, requestedOutcome, targetNode, status);
   }
 
   static List<GuardVeto> vetoes(DecisionSnapshot snapshot) {
-    return SwitchoverGuard.vetoes(snapshot).stream()
-        .filter(veto -> APPLICABLE_GUARDS.contains(veto.guard()))
-        .toList();
+    return SwitchoverGuard.vetoes(snapshot, APPLICABLE_GUARDS);
   }
 
   private static Decision decide(
@@ -100,16 +97,18 @@ public final class PatroniRules {
     return refusal
         .or(() -> checkLeader(snapshot.cluster(), status))
         .or(() -> checkTarget(targetNode, status))
-        .map(it ->
-            decision(snapshot, it.rule(), DecisionOutcome.REFUSE, it.reason(), null, List.of()))
+        .map(it -> Decision.refusal(it.rule(), it.reason(), List.of(), snapshot.votes()))
         .orElseGet(() ->
-            decision(
-                snapshot,
+            new Decision(
                 RULE,
                 requestedOutcome,
                 describeRequest(requestedOutcome, targetNode, status),
                 targetId,
-                List.of()));
+                List.of(),
+                null,
+                List.of(),
+                List.of(),
+                snapshot.votes()));
   }
 
   /**
@@ -162,15 +161,13 @@ public final class PatroniRules {
 
   /** Refuses a drill, because the manager has no operation that switches over and back. */
   public static Decision drill(DecisionSnapshot snapshot, FailoverManager manager) {
-    return decision(
-        snapshot,
+    return Decision.refusal(
         manager.id(),
-        DecisionOutcome.REFUSE,
         "drills are not supported for clusters managed by "
             + manager.displayName()
             + "; switch over, then switch back",
-        null,
-        List.of());
+        List.of(),
+        snapshot.votes());
   }
 
   /** Returns a copy of the decision with Patroni's result. */
@@ -273,16 +270,5 @@ public final class PatroniRules {
         + (requestedOutcome == DecisionOutcome.FAIL_OVER ? "fail over" : "switch over" + fromClause)
         + toClause
         + " and makes the final decision";
-  }
-
-  private static Decision decision(
-      DecisionSnapshot snapshot,
-      String rule,
-      DecisionOutcome outcome,
-      String reason,
-      @Nullable NodeId targetId,
-      List<GuardVeto> vetoes) {
-    return new Decision(
-        rule, outcome, reason, targetId, List.of(), null, vetoes, List.of(), snapshot.votes());
   }
 }

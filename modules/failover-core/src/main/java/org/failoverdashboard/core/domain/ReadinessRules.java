@@ -29,7 +29,7 @@ public final class ReadinessRules {
   /** Predicts the decision, taking the findings into account. */
   public static Decision predict(DecisionSnapshot snapshot, Readiness readiness) {
     Decision decision =
-        RuleTable.decide(factsWithReadiness(snapshot.rankedBy(readiness), readiness));
+        RuleTable.decide(factsWithReadiness(Drawbacks.rank(snapshot, readiness), readiness));
     List<GuardVeto> vetoes = vetoes(readiness);
     return decision.outcome() == DecisionOutcome.FAIL_OVER && !vetoes.isEmpty()
         ? refuse(decision, "not-ready", joinReasons(vetoes), decision.candidates(), vetoes)
@@ -184,7 +184,7 @@ public final class ReadinessRules {
         decision.candidates(),
         decision.loss(),
         decision.vetoes(),
-        decision.lifted(),
+        decision.overridden(),
         decision.votes());
   }
 
@@ -290,7 +290,7 @@ public final class ReadinessRules {
         candidates,
         decision.loss(),
         vetoes,
-        decision.lifted(),
+        decision.overridden(),
         decision.votes());
   }
 }

@@ -61,7 +61,7 @@ public final class RuleTable {
                   "a former primary, or a node whose promotion was abandoned, has"
                       + " returned and must not accept writes")
               .withReason(
-                  facts -> strayPrimaryToFence(facts).node().name() + " came back as a primary")
+                  facts -> strayPrimaryToFence(facts).node().name() + " returned as a primary")
               .withSubject(RuleTable::strayPrimaryToFence),
           rule(
               "failover-running",
@@ -379,7 +379,11 @@ public final class RuleTable {
               DecisionOutcome.WATCH,
               "no action is taken without evidence"));
 
-  /** Applies the first matching rule. Most callers use {@link DecisionSnapshot#decide}. */
+  /** Applies the first matching rule. */
+  public static Decision decide(DecisionSnapshot snapshot) {
+    return decide(DecisionFacts.of(snapshot));
+  }
+
   public static Decision decide(DecisionFacts facts) {
     Rule rule = RULES.stream().filter(row -> row.applies().test(facts)).findFirst().orElseThrow();
     return new Decision(
@@ -390,7 +394,7 @@ public final class RuleTable {
         facts.candidates(),
         facts.loss(),
         facts.vetoes(),
-        facts.guards().lifted(),
+        facts.guards().overridden(),
         facts.snapshot().votes());
   }
 
@@ -405,7 +409,7 @@ public final class RuleTable {
         .map(GuardVeto::passesInMs)
         .filter(Objects::nonNull)
         .max(Comparator.naturalOrder())
-        .map(last -> snapshot.after(Duration.ofMillis(last + 1)).decide())
+        .map(last -> RuleTable.decide(snapshot.after(Duration.ofMillis(last + 1))))
         .filter(laterDecision -> laterDecision.outcome() != DecisionOutcome.FAIL_OVER)
         .orElse(decision);
   }
@@ -422,7 +426,7 @@ public final class RuleTable {
       return Optional.empty();
     }
     Duration longestDelay = Duration.ofMillis(Collections.max(remainingMillis) + 1);
-    return snapshot.after(longestDelay).decide().outcome() == DecisionOutcome.FAIL_OVER
+    return RuleTable.decide(snapshot.after(longestDelay)).outcome() == DecisionOutcome.FAIL_OVER
         ? Optional.of(longestDelay)
         : Optional.empty();
   }
@@ -559,7 +563,7 @@ public final class RuleTable {
         .filter(strayPrimary -> isOnEarlierTimeline(facts, strayPrimary))
         .map(strayPrimary ->
             strayPrimary.node().name()
-                + " came back as a primary and is not fenced: "
+                + " returned as a primary and is not fenced: "
                 + fenceBlocker(facts, strayPrimary))
         .collect(Collectors.joining("; "));
   }

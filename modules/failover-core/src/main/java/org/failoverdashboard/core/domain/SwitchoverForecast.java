@@ -13,7 +13,8 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * Predicts the write outage of a switchover from the measured round trips and lag. The numbers of
- * round trips are those that {@code ./failover bench switchover} shows.
+ * round trips are those that the switchover scenarios of {@code ./failover bench three-regions}
+ * show.
  */
 public record SwitchoverForecast(ClusterObservations cluster, SwitchoverPlan plan) {
   /** A longer wait for the target's WAL needs the operator's consent. */

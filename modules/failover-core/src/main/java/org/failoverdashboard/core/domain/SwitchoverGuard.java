@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.DecisionSnapshot;
@@ -113,6 +114,10 @@ enum SwitchoverGuard {
 
   static List<GuardVeto> vetoes(DecisionSnapshot snapshot) {
     return Arrays.stream(values()).flatMap(guard -> guard.veto(snapshot)).toList();
+  }
+
+  static List<GuardVeto> vetoes(DecisionSnapshot snapshot, Set<String> guards) {
+    return vetoes(snapshot).stream().filter(veto -> guards.contains(veto.guard())).toList();
   }
 
   private Stream<GuardVeto> veto(DecisionSnapshot snapshot) {

@@ -147,10 +147,11 @@ public final class SwitchoverRules {
     if (blocking.isEmpty()) {
       decision = choose(snapshot, requestedTarget, readiness, vetoes, best.getValue(), ranked);
     } else if (strict.outcome() == DecisionOutcome.REFUSE && overrides.isEmpty()) {
-      decision = refuse(strict.rule(), joinReasons(blocking), targets, blocking, snapshot);
+      decision = refuse(strict.rule(), GuardVeto.reasons(blocking), targets, blocking, snapshot);
     } else {
       decision =
-          refuse(blocking.getFirst().guard(), joinReasons(blocking), ranked, blocking, snapshot);
+          refuse(
+              blocking.getFirst().guard(), GuardVeto.reasons(blocking), ranked, blocking, snapshot);
     }
     boolean endsInOutage =
         best.getValue().stream().anyMatch(it -> it.guard().equals(NOT_READY_RULE));
@@ -179,10 +180,6 @@ public final class SwitchoverRules {
             : "is not ready: " + reason);
   }
 
-  private static String joinReasons(List<GuardVeto> vetoes) {
-    return vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
-  }
-
   /** Chooses from targets that are already ranked. */
   static Decision choose(
       DecisionSnapshot snapshot,
@@ -193,7 +190,7 @@ public final class SwitchoverRules {
       List<PromotionCandidate> targets) {
     PromotionCandidate target = selectTarget(targets, requestedTarget);
     if (!vetoes.isEmpty()) {
-      return refuse("switchover-vetoed", joinReasons(vetoes), targets, vetoes, snapshot);
+      return refuse("switchover-vetoed", GuardVeto.reasons(vetoes), targets, vetoes, snapshot);
     }
     if (target == null) {
       return refuse("no-target", CandidateSelector.whyNone(targets), targets, vetoes, snapshot);

@@ -59,7 +59,7 @@ public final class SwitchoverTargets {
       Readiness readiness,
       Set<String> overrides) {
     Policy policy = snapshot.cluster().policy();
-    return DecisionFacts.of(snapshot.rankedBy(readiness)).candidates().stream()
+    return DecisionFacts.of(Drawbacks.rank(snapshot, readiness)).candidates().stream()
         .map(candidate -> applyClosedRegionRule(candidate, requestedTarget))
         .map(candidate -> applyBlockerChecks(snapshot, candidate, overrides))
         .map(candidate ->

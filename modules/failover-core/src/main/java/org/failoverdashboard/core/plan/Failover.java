@@ -228,7 +228,7 @@ public final class Failover {
       FailoverProgress progress, Node heldBackNode, String rule, String reason)
       throws InterruptedException {
     try {
-      stepAuthorizer.runStep(FailoverStep.LIFT, heldBackNode, () -> unfence(heldBackNode));
+      unfence(heldBackNode);
     } catch (NodeOperationException failure) {
       return new FailoverResult.Suspended(failure.reason());
     }
@@ -459,12 +459,8 @@ public final class Failover {
       throws FailoverLogException, InterruptedException {
     formerPrimaryFencer.cancel();
     List<Node> fencedNodes = formerPrimaryFencer.nodesToUnfence();
-    stepAuthorizer.recordIntent(Map.of(FailoverStep.LIFT, fencedNodes));
-    executor
-        .begin(
-            fencedNodes,
-            node -> stepAuthorizer.runStep(FailoverStep.LIFT, node, () -> unfence(node)))
-        .await();
+    stepAuthorizer.recordIntent(Map.of(FailoverStep.UNFENCE, fencedNodes));
+    executor.begin(fencedNodes, this::unfence).await();
     return new FailoverResult.Suspended(
         timeoutReason
             + "; "
@@ -540,15 +536,9 @@ public final class Failover {
     List<Node> detachedNodes = standbys.possiblyDetached();
     List<Node> fencedNodes = formerPrimaryFencer.nodesToUnfence();
     stepAuthorizer.recordIntent(
-        Map.of(FailoverStep.RESTORE, detachedNodes, FailoverStep.LIFT, fencedNodes));
+        Map.of(FailoverStep.RESTORE, detachedNodes, FailoverStep.UNFENCE, fencedNodes));
     int restoredCount = standbys.restore(detachedNodes);
-    int unfencedCount =
-        executor
-            .begin(
-                fencedNodes,
-                node -> stepAuthorizer.runStep(FailoverStep.LIFT, node, () -> unfence(node)))
-            .await()
-            .size();
+    int unfencedCount = executor.begin(fencedNodes, this::unfence).await().size();
     if (restoredCount < standbys.possiblyDetached().size() && needsAllStandbys) {
       return new FailoverResult.Suspended(
           reason
@@ -582,9 +572,14 @@ public final class Failover {
     return new FailoverResult.Abandoned(rule, reason);
   }
 
-  private Node unfence(Node node) throws NodeOperationException {
-    nodeOperations.unfence(node);
-    return node;
+  private Node unfence(Node node) throws NodeOperationException, InterruptedException {
+    return stepAuthorizer.runStep(
+        FailoverStep.UNFENCE,
+        node,
+        () -> {
+          nodeOperations.unfence(node);
+          return node;
+        });
   }
 
   FailoverHooks hooks() {

@@ -10,6 +10,31 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Gives a running failover access to the current monitoring and leadership state. */
 public interface FailoverAdvisor {
+  /** Vetoes nothing, for a run that has no effect on a real cluster. */
+  FailoverAdvisor NONE =
+      new FailoverAdvisor() {
+        @Override
+        public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology) {
+          return Optional.empty();
+        }
+
+        @Override
+        public boolean isLeader() {
+          return true;
+        }
+
+        @Override
+        public boolean isProvenDead(Node promotedNode) {
+          return false;
+        }
+
+        @Override
+        public void onWritable(Node promotedNode) {}
+
+        @Override
+        public void onStreaming(Node standby, Node promotedNode) {}
+      };
+
   /**
    * Returns the veto that now forbids the promotion, if any. Performs no I/O.
    *

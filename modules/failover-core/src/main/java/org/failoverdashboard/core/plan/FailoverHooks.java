@@ -146,9 +146,9 @@ final class FailoverHooks {
             .map(refusal -> new Refusal(FENCE_FAILED_RULE, reason + "; " + refusal.reason())));
   }
 
-  /** Renews an existing intent, because an older instance could not read a new kind of step. */
+  /** Renewing the intent of an earlier step fails unless this instance holds the lease. */
   private void confirmLease(Node candidate) throws FailoverLogException {
-    authorizer.confirmIntent(FailoverStep.CUT, candidate);
+    authorizer.confirmIntent(FailoverStep.DETACH, candidate);
   }
 
   private Optional<String> runHook(Hook hook, Map<String, String> hookValues)

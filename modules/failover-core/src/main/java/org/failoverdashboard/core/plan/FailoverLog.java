@@ -13,6 +13,33 @@ import org.failoverdashboard.regions.api.inventory.Node;
  * Otherwise it throws and records nothing.
  */
 public interface FailoverLog {
+  /** Records nothing, for a run that has no effect on a real cluster. */
+  FailoverLog NONE =
+      new FailoverLog() {
+        @Override
+        public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) {}
+
+        @Override
+        public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams) {}
+
+        @Override
+        public String lastUpstream(Node standby) {
+          return "";
+        }
+
+        @Override
+        public void publish(FailoverClaim claim, Node primary, boolean lossless) {}
+
+        @Override
+        public void awaitsStandby(FailoverClaim claim) {}
+
+        @Override
+        public void completed(FailoverClaim claim) {}
+
+        @Override
+        public void abandoned(FailoverClaim claim, String reason) {}
+      };
+
   /**
    * The timeout for recording an intent, which may be committed regardless. It is shorter than the
    * 2.5 s for which the lease stays valid locally, so that the leader can still release a quiesced
@@ -44,9 +71,6 @@ public interface FailoverLog {
    * the control database is unavailable.
    */
   String lastUpstream(Node standby) throws FailoverLogException;
-
-  /** Returns the recorded progress. */
-  FailoverProgress progress(FailoverClaim claim) throws FailoverLogException;
 
   /**
    * Publishes the primary of the claim's term.

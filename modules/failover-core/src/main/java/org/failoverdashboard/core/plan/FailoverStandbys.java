@@ -145,7 +145,7 @@ final class FailoverStandbys {
     if (choice instanceof CandidateSelector.Choice.Refuse refuse) {
       return new CandidateSelector.Choice.Refuse(
           refuse.rule(),
-          refuse.reason() + describeErrors(FailoverStep.CUT) + errorsOfSkippedStandbys(),
+          refuse.reason() + describeErrors(FailoverStep.DETACH) + errorsOfSkippedStandbys(),
           refuse.candidates());
     }
     return choice;
@@ -174,7 +174,7 @@ final class FailoverStandbys {
             undetached,
             node ->
                 authorizer.runStep(
-                    FailoverStep.CUT,
+                    FailoverStep.DETACH,
                     node,
                     () -> nodeOperations.pauseReplication(node, timeouts.cut())))
         .await()
@@ -283,7 +283,7 @@ final class FailoverStandbys {
   }
 
   private boolean detachFailed(Node standby) {
-    return stepErrors.containsKey(new NodeStep(FailoverStep.CUT, standby.id()));
+    return stepErrors.containsKey(new NodeStep(FailoverStep.DETACH, standby.id()));
   }
 
   /** Returns the errors of a step as clauses to append to a message. */
@@ -328,7 +328,7 @@ final class FailoverStandbys {
     upstreamsByNode.forEach((node, upstream) -> {
       systemIdentifiers.put(node.id(), upstream.database());
       if (isForeignNode(node)) {
-        listener.failed(FailoverStep.CUT, node, foreignNodeReason(node));
+        listener.failed(FailoverStep.DETACH, node, foreignNodeReason(node));
       } else {
         now.put(node, upstream.connection());
       }
@@ -339,7 +339,7 @@ final class FailoverStandbys {
       }
     }
     authorizer.record(
-        Map.of(FailoverStep.CUT, List.copyOf(now.keySet())),
+        Map.of(FailoverStep.DETACH, List.copyOf(now.keySet())),
         () -> failoverLog.recordDetachIntent(claim, now));
     now.forEach((node, upstream) -> upstreams.putIfAbsent(node.id(), upstream));
     return now.keySet();
@@ -405,17 +405,17 @@ final class FailoverStandbys {
   /** Starts detaching the standbys, and stores their final positions. */
   ParallelExecutor.Pending<StandbyPosition> startDetach(Collection<Node> standbys) {
     if (!standbys.isEmpty()) {
-      listener.intended(FailoverStep.CUT, standbys);
+      listener.intended(FailoverStep.DETACH, standbys);
     }
     standbys.forEach(node -> mayBeDetached.add(node.id()));
-    return executor.begin(standbys, node -> runStep(FailoverStep.CUT, node, () -> detach(node)));
+    return executor.begin(standbys, node -> runStep(FailoverStep.DETACH, node, () -> detach(node)));
   }
 
   /** Detaches one standby and returns its final position. */
   StandbyPosition detachNow(Node standby) throws NodeOperationException, InterruptedException {
-    listener.intended(FailoverStep.CUT, List.of(standby));
+    listener.intended(FailoverStep.DETACH, List.of(standby));
     mayBeDetached.add(standby.id());
-    return authorizer.runStep(FailoverStep.CUT, standby, () -> detach(standby));
+    return authorizer.runStep(FailoverStep.DETACH, standby, () -> detach(standby));
   }
 
   private StandbyPosition detach(Node node) throws NodeOperationException, InterruptedException {

@@ -119,7 +119,7 @@ public final class Switchover {
           .authorizer()
           .recordIntent(
               Map.of(FailoverStep.QUIESCE, List.of(primary)),
-              Map.of(FailoverStep.RELEASE, List.of(primary), FailoverStep.CUT, standbys));
+              Map.of(FailoverStep.RELEASE, List.of(primary), FailoverStep.DETACH, standbys));
       quiescing = true;
       Lsn endLsn = stopWrites(options, prepared);
       attachRemaining(options, prepared, followers);
@@ -358,7 +358,7 @@ public final class Switchover {
         .authorizer()
         .recordIntent(
             Map.of(),
-            Map.of(FailoverStep.QUIESCE, List.of(primary), FailoverStep.CUT, List.of(target)));
+            Map.of(FailoverStep.QUIESCE, List.of(primary), FailoverStep.DETACH, List.of(target)));
   }
 
   private Lsn quiescePrimary() throws SwitchoverException, InterruptedException {

@@ -289,7 +289,7 @@ final class SwitchoverPreparation {
       throw new SwitchoverException("interrupted", interruption);
     }
     if (sinceLeaseCheck.hasReached(WaitTimer.INTERVAL)) {
-      failover.authorizer().confirmIntent(FailoverStep.CUT, target);
+      failover.authorizer().confirmIntent(FailoverStep.DETACH, target);
       sinceLeaseCheck = new WaitTimer(time);
     }
   }

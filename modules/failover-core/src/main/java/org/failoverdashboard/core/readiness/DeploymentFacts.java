@@ -60,23 +60,6 @@ public record DeploymentFacts(
         List.of());
   }
 
-  public DeploymentFacts withClientProblems(List<ClientProblem> problems) {
-    return new DeploymentFacts(
-        rejoins,
-        rejoinsByName,
-        stopsPrimary,
-        controlRegion,
-        betterControlRegion,
-        problems,
-        hostChecks,
-        archiveGaps,
-        safeguards,
-        peerViews,
-        replayBacklogs,
-        layout,
-        dependents);
-  }
-
   /** Host access replaces the configured rejoin command. */
   public DeploymentFacts withHosts(HostFacts hosts) {
     return new DeploymentFacts(
@@ -95,75 +78,8 @@ public record DeploymentFacts(
         dependents);
   }
 
-  public DeploymentFacts withArchiveGaps(List<ArchiveGap> gaps) {
-    return new DeploymentFacts(
-        rejoins,
-        rejoinsByName,
-        stopsPrimary,
-        controlRegion,
-        betterControlRegion,
-        clientProblems,
-        hostChecks,
-        gaps,
-        safeguards,
-        peerViews,
-        replayBacklogs,
-        layout,
-        dependents);
-  }
-
-  public DeploymentFacts withSafeguards(Set<Safeguard> expected) {
-    return new DeploymentFacts(
-        rejoins,
-        rejoinsByName,
-        stopsPrimary,
-        controlRegion,
-        betterControlRegion,
-        clientProblems,
-        hostChecks,
-        archiveGaps,
-        expected,
-        peerViews,
-        replayBacklogs,
-        layout,
-        dependents);
-  }
-
-  public DeploymentFacts withReplayBacklogs(List<ReplayBacklog> backlogs) {
-    return new DeploymentFacts(
-        rejoins,
-        rejoinsByName,
-        stopsPrimary,
-        controlRegion,
-        betterControlRegion,
-        clientProblems,
-        hostChecks,
-        archiveGaps,
-        safeguards,
-        peerViews,
-        backlogs,
-        layout,
-        dependents);
-  }
-
-  public DeploymentFacts withLayout(InstallationLayout current) {
-    return new DeploymentFacts(
-        rejoins,
-        rejoinsByName,
-        stopsPrimary,
-        controlRegion,
-        betterControlRegion,
-        clientProblems,
-        hostChecks,
-        archiveGaps,
-        safeguards,
-        peerViews,
-        replayBacklogs,
-        current,
-        dependents);
-  }
-
-  public DeploymentFacts withPeerViews(List<PeerView> views) {
+  /** Adds what is known about the instances. */
+  public DeploymentFacts withInstances(InstallationLayout current, List<PeerView> views) {
     return new DeploymentFacts(
         rejoins,
         rejoinsByName,
@@ -176,23 +92,29 @@ public record DeploymentFacts(
         safeguards,
         views,
         replayBacklogs,
-        layout,
+        current,
         dependents);
   }
 
-  public DeploymentFacts withDependents(List<TrackedDependent> remembered) {
+  /** Adds the facts of one cluster. */
+  public DeploymentFacts withCluster(
+      List<ClientProblem> problems,
+      List<ArchiveGap> gaps,
+      List<TrackedDependent> remembered,
+      List<ReplayBacklog> backlogs,
+      Set<Safeguard> expected) {
     return new DeploymentFacts(
         rejoins,
         rejoinsByName,
         stopsPrimary,
         controlRegion,
         betterControlRegion,
-        clientProblems,
+        problems,
         hostChecks,
-        archiveGaps,
-        safeguards,
+        gaps,
+        expected,
         peerViews,
-        replayBacklogs,
+        backlogs,
         layout,
         remembered);
   }

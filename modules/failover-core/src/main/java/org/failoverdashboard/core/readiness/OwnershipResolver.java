@@ -156,7 +156,7 @@ public record OwnershipResolver(
             .filter(title::owns)
             .map(it -> Math.max(it.taken(), title.taken()) + (title.inherits(it) ? 1 : 0))
             .orElse(title.taken());
-    // Every release displays this field, so the old members can say why they have stopped.
+    // The former members display this field, which says why they have stopped.
     String writer =
         title.predecessors().isEmpty()
             ? instanceName

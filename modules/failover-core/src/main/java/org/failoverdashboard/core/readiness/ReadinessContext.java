@@ -12,6 +12,7 @@ import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.SharedApplicationName;
@@ -53,7 +54,7 @@ record ReadinessContext(
   }
 
   private static Decision predictFailover(DecisionSnapshot snapshot) {
-    return snapshot.ifLeading().ifAutomatic().ifPrimaryDied().decide();
+    return RuleTable.decide(snapshot.ifLeading().ifAutomatic().ifPrimaryDied());
   }
 
   /**

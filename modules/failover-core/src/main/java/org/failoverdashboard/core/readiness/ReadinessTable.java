@@ -12,6 +12,7 @@ import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.domain.Drawbacks;
 
 /**
  * Runs all readiness checks for a cluster. docs/reference/rules-and-checks.md is generated from
@@ -73,7 +74,7 @@ public final class ReadinessTable {
       OwnershipResolver ownership,
       Instant checkedAt) {
     Readiness readiness = evaluate(snapshot, deploymentFacts, ownership, checkedAt);
-    List<Drawback> drawbacks = Drawback.of(readiness, snapshot);
+    List<Drawback> drawbacks = Drawbacks.of(readiness, snapshot);
     // Some findings name the first candidate, and new drawbacks can change which standby that is.
     return drawbacks.equals(snapshot.drawbacks())
         ? readiness

@@ -7,6 +7,8 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
+import org.failoverdashboard.core.domain.RegionFailure;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
@@ -67,10 +69,8 @@ final class RegionChecks {
   }
 
   private static DecisionSnapshot simulateRegionLoss(ReadinessContext context, String region) {
-    return context
-        .equipment()
-        .layout()
-        .ifRegionLost(context.snapshot().ifLeading().ifAutomatic(), region);
+    return RegionFailure.of(
+        context.equipment().layout(), context.snapshot().ifLeading().ifAutomatic(), region);
   }
 
   private static Stream<Hit> findDataLossRisk(ReadinessContext context) {
@@ -96,7 +96,7 @@ final class RegionChecks {
         .filter(_ -> context.refusalReason().isEmpty())
         .map(primary -> primary.node().region())
         .flatMap(region ->
-            ReadinessContext.refusalReason(simulateRegionLoss(context, region).decide())
+            ReadinessContext.refusalReason(RuleTable.decide(simulateRegionLoss(context, region)))
                 .map(reason -> Hit.clusterWide(region, reason))
                 .stream());
   }
@@ -108,7 +108,8 @@ final class RegionChecks {
         .flatMap(_ -> regions(context).stream())
         .filter(region -> {
           DecisionSnapshot simulation = simulateRegionLoss(context, region);
-          return SynchronousQuorumCheck.whyWritesWait(simulation, simulation.decide()).isPresent();
+          return SynchronousQuorumCheck.whyWritesWait(simulation, RuleTable.decide(simulation))
+              .isPresent();
         })
         .map(region -> Hit.clusterWide(region, ""));
   }

@@ -193,7 +193,7 @@ public record ServerInspection(
      */
     PASSWORD_LINE,
     /** Its pg_hba.conf allows no replication from other hosts. */
-    STREAMS_TO_NOBODY,
+    NO_REPLICATION_ENTRY,
     /**
      * {@code restore_command} or {@code recovery_end_command} of a standby whose failure may shut
      * it down.

@@ -202,7 +202,7 @@ final class StandbyFindings {
                             "Add that name to the certificate, or set the node's"
                                 + " replication address to a name in the certificate.")),
                 standby
-                    .all(Kind.STREAMS_TO_NOBODY)
+                    .all(Kind.NO_REPLICATION_ENTRY)
                     .filter(it -> separateHosts)
                     .map(it ->
                         Hit.onServer(

@@ -3,6 +3,7 @@ package org.failoverdashboard.core.readiness;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
@@ -10,6 +11,7 @@ import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.ResumePreview;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -96,7 +98,7 @@ public final class VerdictRules {
       return true;
     }
     DecisionSnapshot hostLossSnapshot = now.ifHostLost();
-    Decision decision = hostLossSnapshot.decide();
+    Decision decision = RuleTable.decide(hostLossSnapshot);
     return decision.outcome() == DecisionOutcome.FAIL_OVER
         || RuleTable.failsOverIn(hostLossSnapshot, decision).isPresent();
   }
@@ -121,7 +123,7 @@ public final class VerdictRules {
     if (now.circumstances().failoverRunning()) {
       return new FailoverVerdict(FailoverState.IN_PROGRESS, "A failover or switchover is running.");
     }
-    Decision decision = now.decide();
+    Decision decision = RuleTable.decide(now);
     return switch (decision.outcome()) {
       case FAIL_OVER, SWITCH_OVER, ADOPT, FENCE, RELEASE ->
           new FailoverVerdict(FailoverState.IN_PROGRESS, decision.reason());
@@ -154,7 +156,7 @@ public final class VerdictRules {
     long timeoutMs =
         now.observations().primary().map(primary -> remainingTimeoutMs(now, primary)).orElse(0L);
     DecisionSnapshot crashSnapshot = now.ifPrimaryDied();
-    Decision prediction = crashSnapshot.decide();
+    Decision prediction = RuleTable.decide(crashSnapshot);
     Optional<Duration> delay =
         prediction.outcome() == DecisionOutcome.FAIL_OVER
             ? Optional.of(Duration.ZERO)
@@ -178,5 +180,34 @@ public final class VerdictRules {
     }
     long elapsedNanos = now.nowNanos() - primary.unusableSince().orElse(now.nowNanos());
     return now.observations().cluster().policy().silenceLimit().minusNanos(elapsedNanos).toMillis();
+  }
+
+  /** Returns what resuming a paused cluster would do now. */
+  public static ResumePreview previewResume(DecisionSnapshot pausedSnapshot, Readiness readiness) {
+    if (readiness.watchedOnly()) {
+      return new ResumePreview(false, "Another system decides on failovers of this cluster.");
+    }
+    DecisionSnapshot resumedSnapshot = pausedSnapshot.ifLeading().ifResumed();
+    Decision decision = RuleTable.decide(resumedSnapshot);
+    Optional<Duration> failoverDelay = RuleTable.failsOverIn(resumedSnapshot, decision);
+    if (failoverDelay.isPresent()) {
+      return new ResumePreview(
+          true,
+          "Resuming starts a failover in %s: %s."
+              .formatted(
+                  UnitFormat.time(failoverDelay.get()),
+                  RuleTable.decide(resumedSnapshot.after(failoverDelay.get())).reason()));
+    }
+    String resumeEffect =
+        switch (decision.outcome()) {
+          case FAIL_OVER -> "starts a failover";
+          case FENCE -> "fences a node";
+          case ADOPT -> "publishes a new primary";
+          case ASK_WITNESSES -> "may start a failover";
+          case NOTHING, WATCH, REFUSE, RELEASE, SWITCH_OVER -> "starts no failover";
+        };
+    return new ResumePreview(
+        decision.outcome() == DecisionOutcome.FAIL_OVER,
+        "Resuming %s: %s.".formatted(resumeEffect, decision.reason()));
   }
 }

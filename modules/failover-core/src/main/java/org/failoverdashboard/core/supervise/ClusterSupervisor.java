@@ -335,7 +335,7 @@ public final class ClusterSupervisor {
     }
     Decision decision =
         followExternalPromotion(
-            snapshot, failovers.applyOwnership(snapshot.decide(), observed), observed);
+            snapshot, failovers.applyOwnership(RuleTable.decide(snapshot), observed), observed);
     if (leaseToken != supervisorContext.leadership().token()) {
       // A write with the old token would be refused, and the backoff would delay the failover.
       return NextEvaluation.AT_ONCE;

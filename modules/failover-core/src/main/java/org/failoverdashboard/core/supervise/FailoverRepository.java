@@ -11,6 +11,7 @@ import org.failoverdashboard.core.domain.RepointCandidate;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLog;
 import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.operations.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
@@ -86,6 +87,9 @@ public interface FailoverRepository extends FailoverLog {
 
   /** Returns the running failovers with the current inventory, to resume under this token. */
   List<FailoverClaim> running(long token) throws FailoverLogException;
+
+  /** Returns the recorded progress. */
+  FailoverProgress progress(FailoverClaim claim) throws FailoverLogException;
 
   /** Returns the clusters with a running failover. Needs no lease. */
   Set<ClusterId> failingOver() throws FailoverLogException;

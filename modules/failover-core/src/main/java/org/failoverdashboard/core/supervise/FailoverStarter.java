@@ -21,26 +21,12 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 /**
  * Checks that this installation may act on a cluster, and starts automatic and manual failovers.
  */
-final class FailoverStarter {
-  private final ClusterId cluster;
-  private final SupervisorContext supervisorContext;
-  private final SupervisedCluster supervisedCluster;
-  private final PreflightChecks preflightChecks;
-  private final PrimaryReconciler primaryReconciler;
-
-  FailoverStarter(
-      ClusterId cluster,
-      SupervisorContext supervisorContext,
-      SupervisedCluster supervisedCluster,
-      PreflightChecks preflightChecks,
-      PrimaryReconciler primaryReconciler) {
-    this.cluster = cluster;
-    this.supervisorContext = supervisorContext;
-    this.supervisedCluster = supervisedCluster;
-    this.preflightChecks = preflightChecks;
-    this.primaryReconciler = primaryReconciler;
-  }
-
+record FailoverStarter(
+    ClusterId cluster,
+    SupervisorContext supervisorContext,
+    SupervisedCluster supervisedCluster,
+    PreflightChecks preflightChecks,
+    PrimaryReconciler primaryReconciler) {
   /** Returns the decision, or a refusal if another manager controls the servers. */
   Decision applyOwnership(Decision decision, ClusterObserved observed) throws InterruptedException {
     if (!decision.outcome().changesServers()) {

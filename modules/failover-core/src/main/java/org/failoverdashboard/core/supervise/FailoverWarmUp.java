@@ -3,8 +3,6 @@ package org.failoverdashboard.core.supervise;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
@@ -12,16 +10,14 @@ import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.FailoverStep;
-import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.domain.SwitchoverPlan;
 import org.failoverdashboard.core.plan.Failover;
 import org.failoverdashboard.core.plan.FailoverAdvisor;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLog;
-import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.plan.FailoverResult;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.ParallelExecutor;
@@ -67,14 +63,14 @@ final class FailoverWarmUp {
               new Observation(node.node().id(), "", time.now(), snapshot.nowNanos(), result));
     }
     Diagnosis diagnosis = monitoring.diagnosisOf(observations);
-    new DecisionSnapshot(
+    RuleTable.decide(
+        new DecisionSnapshot(
             observations,
             diagnosis,
             snapshot.votes(),
             snapshot.circumstances(),
-            snapshot.nowNanos())
-        .decide();
-    Decision decision = snapshot.ifPrimaryDied().decide();
+            snapshot.nowNanos()));
+    Decision decision = RuleTable.decide(snapshot.ifPrimaryDied());
     new FailoverQueue()
         .tryAdmit(
             observations.cluster(),
@@ -139,10 +135,10 @@ final class FailoverWarmUp {
     return new Failover(
         claim,
         nodeOperations,
-        new NoOpFailoverLog(),
+        FailoverLog.NONE,
         parallelExecutor,
         createIncident(time).report("", 0),
-        new NoOpAdvisor(),
+        FailoverAdvisor.NONE,
         time,
         StepTimeouts.DEFAULT);
   }
@@ -228,58 +224,5 @@ final class FailoverWarmUp {
 
     @Override
     public void reattach(Node standby, String upstream) {}
-  }
-
-  private static final class NoOpFailoverLog implements FailoverLog {
-    @Override
-    public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) {}
-
-    @Override
-    public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams) {}
-
-    @Override
-    public String lastUpstream(Node standby) {
-      return "";
-    }
-
-    @Override
-    public FailoverProgress progress(FailoverClaim claim) {
-      return FailoverProgress.NONE;
-    }
-
-    @Override
-    public void publish(FailoverClaim claim, Node primary, boolean lossless) {}
-
-    @Override
-    public void awaitsStandby(FailoverClaim claim) {}
-
-    @Override
-    public void completed(FailoverClaim claim) {}
-
-    @Override
-    public void abandoned(FailoverClaim claim, String reason) {}
-  }
-
-  private static final class NoOpAdvisor implements FailoverAdvisor {
-    @Override
-    public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology) {
-      return Optional.empty();
-    }
-
-    @Override
-    public boolean isLeader() {
-      return true;
-    }
-
-    @Override
-    public boolean isProvenDead(Node promotedNode) {
-      return false;
-    }
-
-    @Override
-    public void onWritable(Node promotedNode) {}
-
-    @Override
-    public void onStreaming(Node standby, Node promotedNode) {}
   }
 }

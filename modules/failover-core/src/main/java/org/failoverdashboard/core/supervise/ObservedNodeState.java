@@ -12,15 +12,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Provides the observed node state that server operations need. */
-public final class ObservedNodeState {
-  private final MonitoringService monitoring;
-  private final ClusterId cluster;
-
-  public ObservedNodeState(MonitoringService monitoring, ClusterId cluster) {
-    this.monitoring = monitoring;
-    this.cluster = cluster;
-  }
-
+public record ObservedNodeState(MonitoringService monitoring, ClusterId cluster) {
   /** Returns whether the node is confirmed down. */
   public boolean isDown(Node node) {
     return readObservation(node, ObservedNodeState::isProvenDown, false);

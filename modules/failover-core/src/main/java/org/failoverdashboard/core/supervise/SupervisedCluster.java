@@ -376,7 +376,7 @@ public final class SupervisedCluster {
             .map(Node::name)
             .orElse("");
     payload.put("target", targetName);
-    open.phase(IncidentPhase.ORDERED, operation.by(), operation.reason(), payload);
+    open.phase(IncidentPhase.REQUESTED, operation.by(), operation.reason(), payload);
     transition(Trigger.START);
     return open;
   }

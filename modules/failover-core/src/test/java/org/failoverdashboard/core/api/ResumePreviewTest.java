@@ -3,13 +3,15 @@ package org.failoverdashboard.core.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.readiness.VerdictRules;
 import org.junit.jupiter.api.Test;
 
 class ResumePreviewTest {
   @Test
   void previewNamesFailoverThatResumingWouldStart() {
     ResumePreview preview =
-        ResumePreview.of(TestCluster.deadPrimary().paused().snapshot(), Readiness.NO_FINDINGS);
+        VerdictRules.previewResume(
+            TestCluster.deadPrimary().paused().snapshot(), Readiness.NO_FINDINGS);
 
     assertThat(preview.failsOver()).isTrue();
     assertThat(preview.summary()).contains("starts a failover", "beta is the promotion candidate");
@@ -18,7 +20,8 @@ class ResumePreviewTest {
   @Test
   void predictsNoFailoverThatThePolicyForbids() {
     assertThat(
-            ResumePreview.of(TestCluster.deadPrimary("").paused().snapshot(), Readiness.NO_FINDINGS)
+            VerdictRules.previewResume(
+                    TestCluster.deadPrimary("").paused().snapshot(), Readiness.NO_FINDINGS)
                 .failsOver())
         .isFalse();
   }

@@ -74,9 +74,10 @@ class AdoptionRulesTest {
   static Stream<Arguments> fencedCases() {
     return Stream.of(
         Arguments.of("it is published", alphaFenced(), DecisionOutcome.ADOPT),
-        Arguments.of("nobody is published", alphaFenced().withPrimary(null), DecisionOutcome.ADOPT),
         Arguments.of(
-            "nobody is published, and another takes writes",
+            "no primary is published", alphaFenced().withPrimary(null), DecisionOutcome.ADOPT),
+        Arguments.of(
+            "no primary is published, and another node accepts writes",
             alphaFenced().withPrimary(null).writes("beta", 2000, 2),
             DecisionOutcome.REFUSE),
         Arguments.of(

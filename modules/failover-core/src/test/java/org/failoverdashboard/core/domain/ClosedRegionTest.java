@@ -20,7 +20,7 @@ class ClosedRegionTest {
   @Test
   void switchoverAndFailoverSkipClosedRegions() {
     Decision switchover = SwitchoverRules.decide(closedSnapshot, null, Readiness.NO_FINDINGS);
-    Decision failover = closedSnapshot.ifPrimaryDied().decide();
+    Decision failover = RuleTable.decide(closedSnapshot.ifPrimaryDied());
 
     assertThat(switchover.subject()).isEqualTo(TestCluster.healthy().node("gamma").id());
     assertThat(failover.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
@@ -40,7 +40,8 @@ class ClosedRegionTest {
             .snapshot()
             .withClosedRegions(Set.of("region-beta"));
 
-    assertThat(snapshot.decide().bestCandidate().orElseThrow().node().name()).isEqualTo("beta");
+    assertThat(RuleTable.decide(snapshot).bestCandidate().orElseThrow().node().name())
+        .isEqualTo("beta");
   }
 
   /** Only a failover accepts an explicit target in a closed region. */
@@ -68,7 +69,8 @@ class ClosedRegionTest {
 
     assertThat(SwitchoverRules.decide(snapshot, null, Readiness.NO_FINDINGS).subject())
         .isEqualTo(TestCluster.healthy().node("gamma").id());
-    assertThat(snapshot.ifPrimaryDied().decide().bestCandidate().orElseThrow().node().name())
+    assertThat(
+            RuleTable.decide(snapshot.ifPrimaryDied()).bestCandidate().orElseThrow().node().name())
         .isEqualTo("beta");
   }
 
@@ -81,10 +83,12 @@ class ClosedRegionTest {
             .snapshot()
             .withClosedRegions(Set.of("region-alpha"));
 
-    Decision failover = snapshot.ifPrimaryDied().decide();
+    Decision failover = RuleTable.decide(snapshot.ifPrimaryDied());
 
     assertThat(failover.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
-    assertThat(failover.rankingReason(snapshot.observations().cluster().policy()))
+    assertThat(
+            CandidateSelector.whyFirst(
+                failover.candidates(), snapshot.observations().cluster().policy()))
         .isEqualTo("It holds as much as beta, and region-alpha is closed.");
   }
 

@@ -7,7 +7,6 @@ import java.util.List;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
@@ -43,7 +42,7 @@ class DrawbackRankingTest {
     TestCluster cluster = TestCluster.deadPrimary().priority("beta", 9);
     return first(
         CandidateSelector.of(
-            cluster.topology().withDrawbacks(Drawback.of(readiness, cluster.snapshot())),
+            cluster.topology().withDrawbacks(Drawbacks.of(readiness, cluster.snapshot())),
             List.of(
                 cluster.standbyPosition("beta", betaPosition),
                 cluster.standbyPosition("gamma", gammaPosition))));
@@ -79,12 +78,11 @@ class DrawbackRankingTest {
   @Test
   void replayedDecisionExplainsTheSameChoice() {
     DecisionSnapshot snapshot =
-        TestCluster.healthy()
-            .snapshot()
-            .ifPrimaryDied()
-            .rankedBy(findings("settings-differ", "host-space"));
+        Drawbacks.rank(
+            TestCluster.healthy().snapshot().ifPrimaryDied(),
+            findings("settings-differ", "host-space"));
 
-    Decision replayed = SnapshotPayload.read(SnapshotPayload.of(snapshot)).decide();
+    Decision replayed = RuleTable.decide(SnapshotPayload.read(SnapshotPayload.of(snapshot)));
 
     assertThat(CandidateSelector.whyFirst(replayed.candidates(), snapshot.cluster().policy()))
         .isEqualTo("beta has the readiness finding settings-differ.");
@@ -104,8 +102,8 @@ class DrawbackRankingTest {
             List.of(
                 snapshot.ifPrimaryDied(),
                 snapshot.ifHostLost(),
-                snapshot.ifRegionLost("region-alpha")))
-        .extracting(it -> first(it.decide().candidates()))
+                RegionFailure.ofNodes(snapshot, "region-alpha")))
+        .extracting(it -> first(RuleTable.decide(it).candidates()))
         .containsOnly(expected);
   }
 
@@ -121,10 +119,9 @@ class DrawbackRankingTest {
 
     assertThat(
             first(
-                snapshot
-                    .ifPrimaryDied()
-                    .rankedBy(findings("settings-differ", "host-space"))
-                    .decide()
+                RuleTable.decide(
+                        Drawbacks.rank(
+                            snapshot.ifPrimaryDied(), findings("settings-differ", "host-space")))
                     .candidates()))
         .isEqualTo("beta");
   }
@@ -138,6 +135,6 @@ class DrawbackRankingTest {
             .streams("gamma", 1_100)
             .snapshot();
 
-    assertThat(first(snapshot.ifPrimaryDied().decide().candidates())).isEqualTo("beta");
+    assertThat(first(RuleTable.decide(snapshot.ifPrimaryDied()).candidates())).isEqualTo("beta");
   }
 }

@@ -25,7 +25,7 @@ class ExplainTest {
 
   @Test
   void primaryLossOffersBothStandbysAsCandidates() {
-    Decision decision = cluster.snapshot().ifPrimaryDied().decide();
+    Decision decision = RuleTable.decide(cluster.snapshot().ifPrimaryDied());
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(decision.candidates())
@@ -37,16 +37,12 @@ class ExplainTest {
   /** Role settings can be read, unlike a session's own settings. */
   @Test
   void lossEstimateNamesRolesExemptFromSynchronousCommit() {
-    assertThat(cluster.snapshot().ifPrimaryDied().decide().reason())
+    assertThat(RuleTable.decide(cluster.snapshot().ifPrimaryDied()).reason())
         .contains("no acknowledged commit is lost, unless a session skipped or canceled its wait");
 
     Decision decision =
-        cluster
-            .withExemptions("ROLE app")
-            .writes("alpha", 1300)
-            .snapshot()
-            .ifPrimaryDied()
-            .decide();
+        RuleTable.decide(
+            cluster.withExemptions("ROLE app").writes("alpha", 1300).snapshot().ifPrimaryDied());
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(decision.loss()).isEqualTo(new DataLoss.Unwaited(300, List.of("ROLE app")));
@@ -55,7 +51,8 @@ class ExplainTest {
             "no acknowledged commit is lost, except where synchronous commit is reduced"
                 + " or disabled: ROLE app");
 
-    Decision regionLossDecision = cluster.snapshot().ifRegionLost("region-alpha").decide();
+    Decision regionLossDecision =
+        RuleTable.decide(RegionFailure.ofNodes(cluster.snapshot(), "region-alpha"));
 
     assertThat(regionLossDecision.rule()).isEqualTo("silent-without-quorum");
     assertThat(regionLossDecision.reason()).contains("synchronous commit is disabled for ROLE app");
@@ -65,7 +62,7 @@ class ExplainTest {
   void reportsVetoesBeforePrimaryFails() {
     cluster.automaticFailover(false);
 
-    Decision decision = cluster.snapshot().ifPrimaryDied().decide();
+    Decision decision = RuleTable.decide(cluster.snapshot().ifPrimaryDied());
 
     assertThat(decision.rule()).isEqualTo("vetoed");
     assertThat(decision.vetoes()).extracting(GuardVeto::guard).contains("automatic-failover-off");
@@ -73,7 +70,7 @@ class ExplainTest {
 
   @Test
   void suggestsManualPromotionWhenControlDatabaseIsDown() {
-    Decision decision = cluster.controlDatabaseDown().snapshot().ifPrimaryDied().decide();
+    Decision decision = RuleTable.decide(cluster.controlDatabaseDown().snapshot().ifPrimaryDied());
 
     assertThat(decision.vetoes())
         .extracting(GuardVeto::guard)
@@ -102,19 +99,19 @@ class ExplainTest {
   void nonLeaderPredictsSameDecisionAsLeader() {
     cluster.nonLeader();
 
-    assertThat(cluster.snapshot().ifPrimaryDied().decide().vetoes())
+    assertThat(RuleTable.decide(cluster.snapshot().ifPrimaryDied()).vetoes())
         .extracting(GuardVeto::guard)
         .containsExactly("not-leading");
-    assertThat(cluster.snapshot().ifLeading().ifPrimaryDied().decide().rule())
+    assertThat(RuleTable.decide(cluster.snapshot().ifLeading().ifPrimaryDied()).rule())
         .isEqualTo("primary-dead");
   }
 
   @Test
   void pauseAndMaintenanceVetoesIncludeUserAndReason() {
-    Suspension suspension = new Suspension(Actor.person("ann"), Instant.EPOCH, "new kernel");
+    Suspension suspension = new Suspension(Actor.user("ann"), Instant.EPOCH, "new kernel");
     cluster.paused(suspension).maintenance("alpha", suspension).maintenance("beta", suspension);
 
-    Decision decision = cluster.snapshot().ifPrimaryDied().decide();
+    Decision decision = RuleTable.decide(cluster.snapshot().ifPrimaryDied());
 
     assertThat(decision.vetoes())
         .extracting(GuardVeto::reason)
@@ -136,7 +133,8 @@ class ExplainTest {
     MassFailure massFailure = new MassFailure(3, 9, Duration.ZERO, "across several regions");
 
     Decision decision =
-        cluster.snapshot().withMassFailure(massFailure).ifRegionLost("region-alpha").decide();
+        RuleTable.decide(
+            RegionFailure.ofNodes(cluster.snapshot().withMassFailure(massFailure), "region-alpha"));
 
     assertThat(decision.rule()).isEqualTo("vetoed");
     assertThat(decision.reason()).contains("3 of 9 clusters are failing at once");
@@ -145,7 +143,7 @@ class ExplainTest {
 
   @Test
   void losingPrimaryRegionCausesFailover() {
-    Decision decision = cluster.snapshot().ifRegionLost("region-alpha").decide();
+    Decision decision = RuleTable.decide(RegionFailure.ofNodes(cluster.snapshot(), "region-alpha"));
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(decision.reason()).contains("assuming that region region-alpha fails now");
@@ -156,7 +154,8 @@ class ExplainTest {
   void standbysInLostRegionAreExcludedFromCandidatesAndQuorum() {
     TestCluster sameRegion = cluster.region("beta", "region-alpha");
 
-    Decision decision = sameRegion.snapshot().ifRegionLost("region-alpha").decide();
+    Decision decision =
+        RuleTable.decide(RegionFailure.ofNodes(sameRegion.snapshot(), "region-alpha"));
 
     assertThat(decision.rule()).isEqualTo("loss-not-allowed");
     assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
@@ -176,14 +175,16 @@ class ExplainTest {
             .streams("gamma", 1000)
             .maxLossBytes(1 << 20);
 
-    assertThat(asyncCluster.snapshot().ifPrimaryDied().decide().rule()).isEqualTo("primary-dead");
-    assertThat(asyncCluster.snapshot().ifRegionLost("region-alpha").decide().rule())
+    assertThat(RuleTable.decide(asyncCluster.snapshot().ifPrimaryDied()).rule())
+        .isEqualTo("primary-dead");
+    assertThat(
+            RuleTable.decide(RegionFailure.ofNodes(asyncCluster.snapshot(), "region-alpha")).rule())
         .isEqualTo("silent-without-quorum");
   }
 
   @Test
   void losingStandbyRegionOnlyDegradesCluster() {
-    Decision decision = cluster.snapshot().ifRegionLost("region-beta").decide();
+    Decision decision = RuleTable.decide(RegionFailure.ofNodes(cluster.snapshot(), "region-beta"));
 
     assertThat(decision.rule()).isEqualTo("degraded");
     assertThat(decision.reason()).contains("region-beta");
@@ -192,8 +193,8 @@ class ExplainTest {
   @Test
   void losingAllSynchronousStandbysStallsCommits() {
     DecisionSnapshot snapshot =
-        moveToRegionBeta("beta", "gamma").snapshot().ifRegionLost("region-beta");
-    Decision decision = snapshot.decide();
+        RegionFailure.ofNodes(moveToRegionBeta("beta", "gamma").snapshot(), "region-beta");
+    Decision decision = RuleTable.decide(snapshot);
 
     assertThat(decision.rule()).isEqualTo("commits-stalled");
     assertThat(decision.reason())
@@ -204,39 +205,43 @@ class ExplainTest {
         .contains(decision.reason());
 
     DecisionSnapshot localCommitSnapshot =
-        new TestCluster()
-            .synchronousCommit("local")
-            .region("beta", "region-beta")
-            .region("gamma", "region-beta")
-            .writes("alpha", 1000)
-            .streams("beta", 1000)
-            .streams("gamma", 1000)
-            .snapshot()
-            .ifRegionLost("region-beta");
-    assertThat(localCommitSnapshot.decide().rule()).isEqualTo("degraded");
+        RegionFailure.ofNodes(
+            new TestCluster()
+                .synchronousCommit("local")
+                .region("beta", "region-beta")
+                .region("gamma", "region-beta")
+                .writes("alpha", 1000)
+                .streams("beta", 1000)
+                .streams("gamma", 1000)
+                .snapshot(),
+            "region-beta");
+    assertThat(RuleTable.decide(localCommitSnapshot).rule()).isEqualTo("degraded");
     assertThat(
-            SynchronousQuorumCheck.whyWritesWait(localCommitSnapshot, localCommitSnapshot.decide()))
+            SynchronousQuorumCheck.whyWritesWait(
+                localCommitSnapshot, RuleTable.decide(localCommitSnapshot)))
         .isEmpty();
   }
 
   @Test
   void remainingCascadingStandbyDoesNotConfirmCommits() {
     DecisionSnapshot snapshot =
-        new TestCluster()
-            .writes("alpha", 1000)
-            .sendsTo("alpha", 1, "beta", "quorum")
-            .cascadesTo("beta", 1000, "gamma")
-            .streams("gamma", 1000, 1, "beta")
-            .snapshot()
-            .ifRegionLost("region-beta");
+        RegionFailure.ofNodes(
+            new TestCluster()
+                .writes("alpha", 1000)
+                .sendsTo("alpha", 1, "beta", "quorum")
+                .cascadesTo("beta", 1000, "gamma")
+                .streams("gamma", 1000, 1, "beta")
+                .snapshot(),
+            "region-beta");
 
-    assertThat(snapshot.decide().rule()).isEqualTo("commits-stalled");
+    assertThat(RuleTable.decide(snapshot).rule()).isEqualTo("commits-stalled");
   }
 
   @Test
   void reportsTooFewSynchronousStandbysAfterPromotion() {
-    DecisionSnapshot snapshot = cluster.snapshot().ifRegionLost("region-alpha");
-    assertThat(SynchronousQuorumCheck.whyWritesWait(snapshot, snapshot.decide())).isEmpty();
+    DecisionSnapshot snapshot = RegionFailure.ofNodes(cluster.snapshot(), "region-alpha");
+    assertThat(SynchronousQuorumCheck.whyWritesWait(snapshot, RuleTable.decide(snapshot)))
+        .isEmpty();
 
     TestCluster fourNodeCluster =
         new TestCluster()
@@ -247,8 +252,9 @@ class ExplainTest {
             .streams("beta", 1000)
             .streams("gamma", 1000)
             .streams("delta", 1000);
-    DecisionSnapshot regionLostSnapshot = fourNodeCluster.snapshot().ifRegionLost("region-alpha");
-    Decision decision = regionLostSnapshot.decide();
+    DecisionSnapshot regionLostSnapshot =
+        RegionFailure.ofNodes(fourNodeCluster.snapshot(), "region-alpha");
+    Decision decision = RuleTable.decide(regionLostSnapshot);
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(SynchronousQuorumCheck.whyWritesWait(regionLostSnapshot, decision))
@@ -271,14 +277,17 @@ class ExplainTest {
 
   @Test
   void losingRegionWithoutNodesLeavesClusterHealthy() {
-    assertThat(cluster.snapshot().ifRegionLost("elsewhere").decide().rule()).isEqualTo("healthy");
+    assertThat(RuleTable.decide(RegionFailure.ofNodes(cluster.snapshot(), "elsewhere")).rule())
+        .isEqualTo("healthy");
   }
 
   @Test
   void deadPrimaryIsNotReplacedAfterLosingStandbyRegion() {
     TestCluster deadCluster = TestCluster.deadPrimary();
 
-    assertThat(deadCluster.snapshot().ifRegionLost("region-beta").decide().outcome())
+    assertThat(
+            RuleTable.decide(RegionFailure.ofNodes(deadCluster.snapshot(), "region-beta"))
+                .outcome())
         .isEqualTo(DecisionOutcome.REFUSE);
   }
 }

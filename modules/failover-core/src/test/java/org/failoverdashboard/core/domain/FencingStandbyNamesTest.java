@@ -57,9 +57,7 @@ class FencingStandbyNamesTest {
     String reencodedValue = FencingStandbyNames.encode(fenceValue, null, OptionalLong.empty());
 
     assertThat(reencodedValue).isEqualTo(fenceValue);
-    assertThat(fenceValue)
-        .as("to earlier releases")
-        .startsWith("\"failover-dashboard: nobody, term 0");
+    assertThat(fenceValue).startsWith("\"failover-dashboard: nobody, term 0");
     assertThat(
             FencingStandbyNames.isFencingValue(
                 "\"failover-dashboard: nobody, fenced, instead of a\""))

@@ -54,7 +54,7 @@ final class GuardsAndOverridesTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("guardCases")
   void eachGuardBlocksFailoverAndNamesItsOverride(String guard, TestCluster cluster) {
-    Decision decision = cluster.snapshot().decide();
+    Decision decision = RuleTable.decide(cluster.snapshot());
 
     assertThat(decision.rule()).isEqualTo("vetoed");
     assertThat(decision.vetoes()).extracting(GuardVeto::guard).containsExactly(guard);
@@ -74,7 +74,7 @@ final class GuardsAndOverridesTest {
   @ParameterizedTest
   @MethodSource("clustersAtGuardLimit")
   void guardPassesExactlyAtItsLimit(TestCluster cluster) {
-    assertThat(cluster.snapshot().decide().outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
+    assertThat(RuleTable.decide(cluster.snapshot()).outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
   }
 
   @ParameterizedTest
@@ -91,7 +91,7 @@ final class GuardsAndOverridesTest {
     TestCluster cluster =
         TestCluster.deadPrimary().observersRequired(2).votes(new InstanceVote("there", kind));
 
-    assertThat(cluster.snapshot().decide().rule()).isEqualTo("vetoed");
+    assertThat(RuleTable.decide(cluster.snapshot()).rule()).isEqualTo("vetoed");
   }
 
   @ParameterizedTest
@@ -101,7 +101,7 @@ final class GuardsAndOverridesTest {
   void reasonNamesInstancesThatCanAndCannotReachPrimary(Kind kind) {
     TestCluster cluster = TestCluster.deadPrimary().votes(new InstanceVote("there", kind));
 
-    Decision decision = cluster.snapshot().decide();
+    Decision decision = RuleTable.decide(cluster.snapshot());
 
     assertThat(decision.rule()).isEqualTo("seen-by-others");
     assertThat(decision.reason())
@@ -112,7 +112,7 @@ final class GuardsAndOverridesTest {
   void otherVotesAreIgnoredWhilePrimaryIsHealthy() {
     TestCluster cluster = TestCluster.healthy().votes(new InstanceVote("there", Kind.HEALTHY));
 
-    assertThat(cluster.snapshot().decide().rule()).isEqualTo("healthy");
+    assertThat(RuleTable.decide(cluster.snapshot()).rule()).isEqualTo("healthy");
   }
 
   static Stream<Arguments> overridableGuardCases() {
@@ -142,11 +142,11 @@ final class GuardsAndOverridesTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("overridableGuardCases")
   void requestOverridesOnlyNamedGuards(String override, TestCluster cluster) {
-    assertThat(cluster.failoverRequested().snapshot().decide().outcome())
+    assertThat(RuleTable.decide(cluster.failoverRequested().snapshot()).outcome())
         .as("a request without overrides")
         .isNotEqualTo(DecisionOutcome.FAIL_OVER);
 
-    Decision decision = cluster.failoverRequested(override).snapshot().decide();
+    Decision decision = RuleTable.decide(cluster.failoverRequested(override).snapshot());
 
     assertThat(decision.rule()).isEqualTo("ordered");
     assertThat(decision.reason()).contains("requested by ops: because I say so");
@@ -159,17 +159,18 @@ final class GuardsAndOverridesTest {
             .withContext(c -> withLastFailover(c, Duration.ZERO))
             .failoverRequested("cool-down");
 
-    Decision decision = cluster.snapshot().decide();
+    Decision decision = RuleTable.decide(cluster.snapshot());
 
     assertThat(decision.vetoes()).isEmpty();
-    assertThat(decision.lifted()).extracting(GuardVeto::guard).containsExactly("cool-down");
+    assertThat(decision.overridden()).extracting(GuardVeto::guard).containsExactly("cool-down");
   }
 
   @Test
   void manualRequestWorksWhenAutomaticFailoverIsOff() {
     TestCluster cluster = TestCluster.deadPrimary().automaticFailover(false);
 
-    assertThat(cluster.failoverRequested().snapshot().decide().rule()).isEqualTo("ordered");
+    assertThat(RuleTable.decide(cluster.failoverRequested().snapshot()).rule())
+        .isEqualTo("ordered");
   }
 
   @Test
@@ -200,25 +201,27 @@ final class GuardsAndOverridesTest {
   /** The request is executed either way; a dry run warns that it may not help. */
   @Test
   void fullDiskFailoverReportsRiskUntilOverridden() {
-    Decision decision = TestCluster.healthy().diskFull().failoverRequested().snapshot().decide();
+    Decision decision =
+        RuleTable.decide(TestCluster.healthy().diskFull().failoverRequested().snapshot());
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
-    assertThat(decision.obstacles())
+    assertThat(OperationBlockers.of(decision))
         .singleElement()
         .returns("no-room", OperationBlocker::lift)
         .satisfies(
             operationBlocker -> assertThat(operationBlocker.reason()).contains("free disk space"));
 
     Decision overriddenDecision =
-        TestCluster.healthy().diskFull().failoverRequested("no-room").snapshot().decide();
+        RuleTable.decide(TestCluster.healthy().diskFull().failoverRequested("no-room").snapshot());
     assertThat(overriddenDecision.rule()).isEqualTo("ordered");
-    assertThat(overriddenDecision.obstacles()).isEmpty();
+    assertThat(OperationBlockers.of(overriddenDecision)).isEmpty();
   }
 
   @Test
   void manualRequestFailsOverPrimaryWithStalledWrites() {
     TestCluster cluster = TestCluster.healthy().withDiagnosis(Kind.WRITES_STALLED);
 
-    assertThat(cluster.failoverRequested().snapshot().decide().rule()).isEqualTo("ordered");
+    assertThat(RuleTable.decide(cluster.failoverRequested().snapshot()).rule())
+        .isEqualTo("ordered");
   }
 
   static Stream<Arguments> hardBlockCases() {
@@ -246,7 +249,7 @@ final class GuardsAndOverridesTest {
     TestCluster requestedCluster =
         cluster.failoverRequested(ManualFailoverRequest.OVERRIDABLE_GUARDS.toArray(String[]::new));
 
-    Decision decision = requestedCluster.snapshot().decide();
+    Decision decision = RuleTable.decide(requestedCluster.snapshot());
 
     assertThat(decision.rule()).isEqualTo(rule);
     assertThat(decision.outcome()).isNotEqualTo(DecisionOutcome.FAIL_OVER);
@@ -264,7 +267,7 @@ final class GuardsAndOverridesTest {
     TestCluster cluster =
         TestCluster.deadPrimary().priority("beta", 9).failoverRequestedTo("gamma");
 
-    Decision decision = cluster.snapshot().decide();
+    Decision decision = RuleTable.decide(cluster.snapshot());
 
     assertThat(decision.rule()).isEqualTo("ordered");
     assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");

@@ -124,11 +124,12 @@ class OperationBlockersTest {
   }
 
   private static List<OperationBlocker> failoverBlockers(TestCluster cluster, String... overrides) {
-    return cluster.failoverRequested(overrides).snapshot().decide().obstacles();
+    return OperationBlockers.of(RuleTable.decide(cluster.failoverRequested(overrides).snapshot()));
   }
 
   private static List<OperationBlocker> switchoverBlockers(TestCluster cluster) {
-    return SwitchoverRules.decide(cluster.snapshot(), null, Readiness.NO_FINDINGS).obstacles();
+    return OperationBlockers.of(
+        SwitchoverRules.decide(cluster.snapshot(), null, Readiness.NO_FINDINGS));
   }
 
   private static TestCluster standbyStopped() {

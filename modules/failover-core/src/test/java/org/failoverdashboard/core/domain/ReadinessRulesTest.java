@@ -29,7 +29,7 @@ class ReadinessRulesTest {
   private static Readiness readinessWithFinding(
       String checkId, boolean monitorOnly, Severity severity, @Nullable String node) {
     Finding finding =
-        new Finding(checkId, severity, node, node + " is broken.", "Mend it.", "MEND IT");
+        new Finding(checkId, severity, node, node + " is broken.", "Fix it.", "FIX IT");
     return new Readiness(Instant.EPOCH, 0, "alpha", monitorOnly, List.of(finding));
   }
 
@@ -60,7 +60,7 @@ class ReadinessRulesTest {
     assertThat(
             switchOver("beta", readinessWithFinding(false, Severity.FORBIDS_SWITCHOVER, "alpha"))
                 .vetoes())
-        .containsExactly(new GuardVeto("a-check", "alpha is broken", "Mend it."));
+        .containsExactly(new GuardVeto("a-check", "alpha is broken", "Fix it."));
     assertThat(
             switchOver("beta", readinessWithFinding(false, Severity.FORBIDS_SWITCHOVER, "beta"))
                 .reason())
@@ -170,7 +170,7 @@ class ReadinessRulesTest {
   @CsvSource({"false, FAIL_OVER", "true, REFUSE"})
   void attemptsFailoverDespiteFindingsUnlessClusterIsMonitorOnly(
       boolean monitorOnly, DecisionOutcome outcome) {
-    Decision decision = TestCluster.deadPrimary().snapshot().decide();
+    Decision decision = RuleTable.decide(TestCluster.deadPrimary().snapshot());
 
     assertThat(
             ReadinessRules.permitted(
@@ -184,7 +184,9 @@ class ReadinessRulesTest {
     Readiness readiness =
         readinessWithFinding(false, Severity.FORBIDS_FAILOVER, "alpha").asMonitorOnly();
 
-    assertThat(ReadinessRules.permitted(TestCluster.deadPrimary().snapshot().decide(), readiness))
+    assertThat(
+            ReadinessRules.permitted(
+                RuleTable.decide(TestCluster.deadPrimary().snapshot()), readiness))
         .returns("watched-only", Decision::rule)
         .returns("alpha is broken", Decision::reason);
   }

@@ -18,17 +18,15 @@ class RefusedFailoverTest {
     TestCluster cluster =
         TestCluster.leftDetached().refuses("gamma").withDiagnosis(Kind.PRIMARY_SUSPECTED);
 
-    assertThat(cluster.snapshot().decide().reason()).contains("and gamma may have been promoted");
+    assertThat(RuleTable.decide(cluster.snapshot()).reason())
+        .contains("and gamma may have been promoted");
   }
 
   @Test
   void standbyReplayingLocalWalIsIneligible() {
     Decision decision =
-        TestCluster.deadPrimary()
-            .replaysLocalWal("beta", 1000, 1)
-            .snapshot()
-            .ifPrimaryDied()
-            .decide();
+        RuleTable.decide(
+            TestCluster.deadPrimary().replaysLocalWal("beta", 1000, 1).snapshot().ifPrimaryDied());
 
     assertThat(decision.candidates().getLast().blockedBy())
         .startsWith("is still replaying its local WAL");
@@ -37,7 +35,7 @@ class RefusedFailoverTest {
   @Test
   void lossReasonOmitsStandbysWithKnownPositions() {
     Decision decision =
-        TestCluster.deadPrimary().refuses("gamma").snapshot().ifPrimaryDied().decide();
+        RuleTable.decide(TestCluster.deadPrimary().refuses("gamma").snapshot().ifPrimaryDied());
 
     assertThat(decision.loss())
         .isEqualTo(
@@ -53,7 +51,8 @@ class RefusedFailoverTest {
         new DecisionContext(true, true, false, Duration.ofSeconds(1), null, null, null);
 
     assertThat(
-            TestCluster.deadPrimary().withContext(_ -> warmUpContext).snapshot().decide().vetoes())
+            RuleTable.decide(TestCluster.deadPrimary().withContext(_ -> warmUpContext).snapshot())
+                .vetoes())
         .extracting(GuardVeto::reason)
         .singleElement()
         .asString()
@@ -62,7 +61,8 @@ class RefusedFailoverTest {
 
   @Test
   void controlDatabaseLossVetoesFailover() {
-    assertThat(TestCluster.deadPrimary().snapshot().ifControlDatabaseLost().decide().vetoes())
+    assertThat(
+            RuleTable.decide(TestCluster.deadPrimary().snapshot().ifControlDatabaseLost()).vetoes())
         .extracting(GuardVeto::guard)
         .containsExactly("control-database-down");
   }

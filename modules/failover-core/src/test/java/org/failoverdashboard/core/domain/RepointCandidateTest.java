@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.TestCluster.failedOver;
 
 import java.time.Duration;
 import java.util.List;
@@ -22,15 +23,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class RepointCandidateTest {
   private static final String PROMOTION_HISTORY = "1\t0/3E8\tno recovery target specified";
-
-  private static TestCluster failedOver() {
-    return TestCluster.healthy()
-        .withPrimary("beta")
-        .writes("beta", 2000, 2)
-        .withHistory("beta", 2, PROMOTION_HISTORY)
-        .refuses("alpha")
-        .withHistory("gamma", 1, "");
-  }
 
   static Stream<Arguments> standbyCases() {
     return Stream.of(
@@ -158,7 +150,7 @@ class RepointCandidateTest {
     assertThat(
             firstCandidate(cascadingCluster)
                 .hasWrongUpstream(ConnectionString.parse("host=archive"), laterNanos))
-        .as("people have turned it since")
+        .as("an operator has repointed it since")
         .isFalse();
   }
 
@@ -321,11 +313,11 @@ class RepointCandidateTest {
             "has a part of one record more", failedOver().detached("gamma", 8192, 1000), false),
         Arguments.of("went on with the old one", failedOver().receivesNothing("gamma", 1001), true),
         Arguments.of(
-            "follows somebody who was promoted",
+            "follows another promoted node",
             failedOver().receivesNothing("gamma", 1500, 2).withHistory("gamma", 2, "1\t0/3E7\t"),
             false),
         Arguments.of(
-            "followed somebody who was promoted before",
+            "followed a node that was promoted earlier",
             failedOver()
                 .writes("beta", 2000, 3)
                 .withHistory("beta", 3, "1\t0/3E8\t")

@@ -333,7 +333,7 @@ final class RuleTableTest {
 
   @Test
   void restoredCopyIsNotAdoptedAndDoesNotBlockFailover() {
-    Decision decision = withRestoredCopy().snapshot().decide();
+    Decision decision = RuleTable.decide(withRestoredCopy().snapshot());
 
     assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("beta");
     assertThat(decision.reason())
@@ -342,7 +342,7 @@ final class RuleTableTest {
 
   @Test
   void reasonGivesDivergencePointAndRemedy() {
-    assertThat(promotedTooEarly().snapshot().decide().reason())
+    assertThat(RuleTable.decide(promotedTooEarly().snapshot()).reason())
         .contains(
             "beta accepts writes, and its history diverges from alpha's on timeline 1 at 0/00000384,"
                 + " last seen at 0/000003E8",
@@ -366,7 +366,7 @@ final class RuleTableTest {
             .streams("alpha", 2000, 2, "beta")
             .streams("gamma", 2000, 2, "beta");
 
-    Decision decision = cluster.snapshot().decide();
+    Decision decision = RuleTable.decide(cluster.snapshot());
 
     assertThat(decision.rule()).isEqualTo("promoted-elsewhere");
     assertThat(decision.subject()).isEqualTo(cluster.node("beta").id());
@@ -392,7 +392,7 @@ final class RuleTableTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("cases")
   void eachRuleMatchesItsScenario(String rule, DecisionOutcome outcome, TestCluster cluster) {
-    Decision decision = cluster.snapshot().decide();
+    Decision decision = RuleTable.decide(cluster.snapshot());
 
     assertThat(decision.rule()).isEqualTo(rule);
     assertThat(decision.outcome()).isEqualTo(outcome);
@@ -464,7 +464,7 @@ final class RuleTableTest {
             .receivesNothing("gamma", 1000);
     assertThat(rule(cluster)).as("standbys never seen streaming").isEqualTo("primary-suspected");
 
-    Decision decision = cluster.withDiagnosis(Kind.PRIMARY_DEAD).snapshot().decide();
+    Decision decision = RuleTable.decide(cluster.withDiagnosis(Kind.PRIMARY_DEAD).snapshot());
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
     assertThat(decision.vetoes())
@@ -476,7 +476,7 @@ final class RuleTableTest {
   void standbyWithOtherSystemIdentifierIsIgnored() {
     TestCluster cluster = TestCluster.deadPrimary().foreignStandby("beta", 5000);
 
-    assertThat(cluster.snapshot().decide().rule()).isEqualTo("loss-not-allowed");
+    assertThat(RuleTable.decide(cluster.snapshot()).rule()).isEqualTo("loss-not-allowed");
   }
 
   @Test
@@ -496,19 +496,22 @@ final class RuleTableTest {
 
   @Test
   void failoverReasonDistinguishesShutdownFromCrash() {
-    assertThat(TestCluster.deadPrimary().shutDownLongAgo("alpha").snapshot().decide().reason())
+    assertThat(
+            RuleTable.decide(TestCluster.deadPrimary().shutDownLongAgo("alpha").snapshot())
+                .reason())
         .contains("shut down normally", "is the promotion candidate");
-    assertThat(TestCluster.deadPrimary().snapshot().decide().reason()).doesNotContain("shut down");
+    assertThat(RuleTable.decide(TestCluster.deadPrimary().snapshot()).reason())
+        .doesNotContain("shut down");
   }
 
   @Test
   void reasonListsIneligibleStandbys() {
     TestCluster cluster = TestCluster.deadPrimary().neverPromote("beta");
 
-    assertThat(cluster.snapshot().decide().reason())
+    assertThat(RuleTable.decide(cluster.snapshot()).reason())
         .contains("gamma is the promotion candidate", "beta is marked never to be promoted");
     TestCluster maintenanceCluster = TestCluster.deadPrimary().maintenance("beta").maxLossBytes(1);
-    assertThat(maintenanceCluster.snapshot().decide().reason())
+    assertThat(RuleTable.decide(maintenanceCluster.snapshot()).reason())
         .contains("gamma is the promotion candidate", "beta is in maintenance");
   }
 
@@ -522,7 +525,7 @@ final class RuleTableTest {
   void standbyWithPausedReplayIsNotPromoted() {
     TestCluster cluster = TestCluster.deadPrimary().replayPaused("beta", 1000);
 
-    Decision decision = cluster.snapshot().decide();
+    Decision decision = RuleTable.decide(cluster.snapshot());
 
     assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
   }
@@ -542,7 +545,7 @@ final class RuleTableTest {
   void fencesWritableNodeThatIsNotPublishedPrimary() {
     TestCluster cluster = TestCluster.healthy().writes("alpha", 1100, 2).writes("beta", 1100, 1);
 
-    assertThat(cluster.snapshot().decide().subject()).isEqualTo(cluster.node("beta").id());
+    assertThat(RuleTable.decide(cluster.snapshot()).subject()).isEqualTo(cluster.node("beta").id());
   }
 
   /** Beta failed during its promotion, and the next candidate was promoted and published. */
@@ -550,7 +553,7 @@ final class RuleTableTest {
   void keepsPublishedPrimaryWhenSecondWriterSharesItsTimeline() {
     TestCluster cluster = TestCluster.healthy().writes("alpha", 1100, 2).writes("beta", 1100, 2);
 
-    Decision decision = cluster.snapshot().decide();
+    Decision decision = RuleTable.decide(cluster.snapshot());
 
     assertThat(decision.rule()).isEqualTo("stray-primary");
     assertThat(decision.subject()).isEqualTo(cluster.node("beta").id());
@@ -560,25 +563,28 @@ final class RuleTableTest {
   void reasonExplainsWhyWriterIsNotFenced() {
     TestCluster cluster = TestCluster.healthy().writes("alpha", 1100, 2);
 
-    assertThat(cluster.foreignPrimary("beta", 1100, 1).snapshot().decide().reason())
+    assertThat(RuleTable.decide(cluster.foreignPrimary("beta", 1100, 1).snapshot()).reason())
         .isEqualTo(
-            "beta came back as a primary and is not fenced: it has a different system"
+            "beta returned as a primary and is not fenced: it has a different system"
                 + " identifier");
-    assertThat(cluster.writes("beta", 1100, 1).maintenance("beta").snapshot().decide().reason())
+    assertThat(
+            RuleTable.decide(cluster.writes("beta", 1100, 1).maintenance("beta").snapshot())
+                .reason())
         .endsWith("it is in maintenance");
-    assertThat(cluster.paused().snapshot().decide().reason()).endsWith("the cluster is paused");
+    assertThat(RuleTable.decide(cluster.paused().snapshot()).reason())
+        .endsWith("the cluster is paused");
   }
 
   @Test
   void predictsFailoverCandidateForHealthyCluster() {
-    Decision decision = TestCluster.healthy().snapshot().ifPrimaryDied().decide();
+    Decision decision = RuleTable.decide(TestCluster.healthy().snapshot().ifPrimaryDied());
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("beta");
   }
 
   static String rule(TestCluster cluster) {
-    return cluster.snapshot().decide().rule();
+    return RuleTable.decide(cluster.snapshot()).rule();
   }
 
   static DecisionContext withRunningFailover(DecisionContext c) {

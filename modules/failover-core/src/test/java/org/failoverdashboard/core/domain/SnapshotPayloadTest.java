@@ -27,9 +27,9 @@ class SnapshotPayloadTest {
           DecisionSnapshot restored = SnapshotPayload.read(SnapshotPayload.of(snapshot));
 
           assertThat(restored).isEqualTo(snapshot);
-          assertThat(restored.decide()).isEqualTo(snapshot.decide());
-          assertThat(restored.ifPrimaryDied().decide())
-              .isEqualTo(snapshot.ifPrimaryDied().decide());
+          assertThat(RuleTable.decide(restored)).isEqualTo(RuleTable.decide(snapshot));
+          assertThat(RuleTable.decide(restored.ifPrimaryDied()))
+              .isEqualTo(RuleTable.decide(snapshot.ifPrimaryDied()));
         });
   }
 
@@ -65,7 +65,7 @@ class SnapshotPayloadTest {
   }
 
   private static Stream<DecisionSnapshot> snapshots() {
-    Suspension suspension = new Suspension(Actor.person("ann"), Instant.EPOCH, "new kernel");
+    Suspension suspension = new Suspension(Actor.user("ann"), Instant.EPOCH, "new kernel");
     return Stream.of(
             TestCluster.healthy(),
             TestCluster.deadPrimary(),

@@ -44,7 +44,7 @@ class SuccessionTest {
     assertThat(successor(cluster)).isEqualTo("nobody");
     assertThat(
             successorName(cluster.observations().withExternalManagement(true), Kind.PRIMARY_DEAD))
-        .as("whoever decides has given them up")
+        .as("the external manager has accepted their loss")
         .isEqualTo("beta");
   }
 
@@ -210,7 +210,7 @@ class SuccessionTest {
     assertThat(successorName(afterRestart, Kind.TWO_PRIMARIES)).isEqualTo("nobody");
 
     assertThat(successorName(withCopy.refuses("alpha").observations(), Kind.PRIMARY_DEAD))
-        .as("where nobody saw alpha write beside it")
+        .as("alpha was not observed accepting writes at the same time")
         .isEqualTo("beta");
   }
 

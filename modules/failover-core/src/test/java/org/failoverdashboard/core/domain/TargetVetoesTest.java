@@ -59,9 +59,11 @@ final class TargetVetoesTest {
     Decision accepted =
         SwitchoverRules.decide(cluster.snapshot(), beta, readiness, Set.of(override));
 
-    assertThat(refused.obstacles()).extracting(OperationBlocker::lift).containsExactly(override);
+    assertThat(OperationBlockers.of(refused))
+        .extracting(OperationBlocker::lift)
+        .containsExactly(override);
     assertThat(accepted.subject()).isEqualTo(beta);
-    assertThat(accepted.lifted()).extracting(GuardVeto::guard).containsExactly(override);
+    assertThat(accepted.overridden()).extracting(GuardVeto::guard).containsExactly(override);
   }
 
   @Test

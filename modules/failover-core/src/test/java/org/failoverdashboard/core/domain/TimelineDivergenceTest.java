@@ -13,21 +13,21 @@ final class TimelineDivergenceTest {
   @Test
   void requiresOperatorForDivergedHistories() {
     TestCluster cluster = TestCluster.deadPrimary().receivesNothing("gamma", 900, 2);
-    assertThat(cluster.snapshot().decide().reason())
+    assertThat(RuleTable.decide(cluster.snapshot()).reason())
         .contains("alpha was on timeline 1, beta is on timeline 1, gamma is on timeline 2");
 
     assertThat(rule(cluster.failoverRequested("competing-histories", "loss-not-allowed")))
-        .as("lifted without a choice")
+        .as("overridden without a target")
         .isEqualTo("competing-histories");
     assertThat(rule(cluster.failoverRequestedTo("gamma", "loss-not-allowed")))
-        .as("a choice that lifts nothing")
+        .as("a target without the override")
         .isEqualTo("competing-histories");
 
     Decision requestedDecision =
-        cluster
-            .failoverRequestedTo("gamma", "competing-histories", "loss-not-allowed")
-            .snapshot()
-            .decide();
+        RuleTable.decide(
+            cluster
+                .failoverRequestedTo("gamma", "competing-histories", "loss-not-allowed")
+                .snapshot());
     assertThat(requestedDecision.rule()).isEqualTo("ordered");
     assertThat(requestedDecision.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
   }
@@ -40,10 +40,11 @@ final class TimelineDivergenceTest {
             .withHistory("alpha", 1, "")
             .withHistory("gamma", 2, "1\t0/300\tno recovery target specified");
 
-    assertThat(cluster.snapshot().decide().reason())
+    assertThat(RuleTable.decide(cluster.snapshot()).reason())
         .endsWith("gamma diverges from alpha on timeline 1 at 0/00000300");
     assertThat(
-            TestCluster.deadPrimary().receivesNothing("gamma", 900, 2).snapshot().decide().reason())
+            RuleTable.decide(TestCluster.deadPrimary().receivesNothing("gamma", 900, 2).snapshot())
+                .reason())
         .endsWith("gamma: the point of divergence from alpha is unknown");
   }
 
@@ -63,7 +64,7 @@ final class TimelineDivergenceTest {
     cluster.withHistory("gamma", 2, "1\t0/300\tx");
 
     assertThat(rule(cluster)).isEqualTo("competing-histories");
-    assertThat(cluster.snapshot().decide().reason())
+    assertThat(RuleTable.decide(cluster.snapshot()).reason())
         .endsWith("gamma diverges from alpha on timeline 1 at 0/00000300");
   }
 
@@ -106,7 +107,7 @@ final class TimelineDivergenceTest {
             .withDiagnosis(Kind.PRIMARY_DEAD)
             .failoverRequested("primary-never-seen", "loss-not-allowed");
 
-    Decision decision = cluster.snapshot().decide();
+    Decision decision = RuleTable.decide(cluster.snapshot());
 
     assertThat(decision.rule()).isEqualTo("ordered");
     assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");

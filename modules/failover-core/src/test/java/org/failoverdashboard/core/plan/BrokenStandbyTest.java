@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.plan.Results.abandoned;
 
 import org.failoverdashboard.core.TestCluster;
 import org.junit.jupiter.api.Test;
@@ -61,9 +62,6 @@ final class BrokenStandbyTest extends DeadPrimary {
   }
 
   private static void assertRefusedForFullDisk(FailoverResult end) {
-    assertThat(end)
-        .isInstanceOfSatisfying(
-            FailoverResult.Abandoned.class,
-            refusal -> assertThat(refusal.reason()).contains("beta: No space left on device"));
+    assertThat(abandoned(end).reason()).contains("beta: No space left on device");
   }
 }

@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.plan;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
 
@@ -21,6 +22,14 @@ abstract class DeadPrimary {
 
   DeadPrimary() {
     time.step = Duration.ofNanos(1);
+  }
+
+  /** An earlier leader detached both standbys, and then stopped. */
+  void detachBothStandbys() {
+    for (String name : List.of("beta", "gamma")) {
+      world.server(name).upstream = "";
+      world.storedUpstreams.put(cluster.node(name).id(), "host=alpha");
+    }
   }
 
   Failover failover() {

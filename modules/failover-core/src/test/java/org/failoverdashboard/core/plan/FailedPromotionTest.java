@@ -1,6 +1,8 @@
 package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.plan.Results.abandoned;
+import static org.failoverdashboard.core.plan.Results.suspended;
 
 import org.failoverdashboard.core.TestCluster;
 import org.junit.jupiter.api.Test;
@@ -39,12 +41,8 @@ final class FailedPromotionTest extends DeadPrimary {
     world.failureProven = false;
     world.afterIntent = () -> world.server("beta").down = true;
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOfSatisfying(
-            FailoverResult.Suspended.class,
-            suspended ->
-                assertThat(suspended.reason())
-                    .startsWith("beta refuses connections; beta may have been promoted"));
+    assertThat(suspended(failover().resume(FailoverProgress.NONE)).reason())
+        .startsWith("beta refuses connections; beta may have been promoted");
 
     assertThat(world.promotions).isEmpty();
     assertThat(world.publishedPrimary).isNull();
@@ -212,7 +210,7 @@ final class FailedPromotionTest extends DeadPrimary {
         .isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.log).containsSubsequence("cancelled [alpha]", "lift alpha");
-    assertThat(world.reportedSteps).endsWith("FENCE [beta]", "LIFT [alpha]");
+    assertThat(world.reportedSteps).endsWith("FENCE [beta]", "UNFENCE [alpha]");
   }
 
   private void returnAlphaWhileBetaIsStuck() {
@@ -233,10 +231,8 @@ final class FailedPromotionTest extends DeadPrimary {
     world.server("gamma").timeline = 2;
     world.server("gamma").position = 2_000;
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOfSatisfying(
-            FailoverResult.Abandoned.class,
-            it -> assertThat(it.rule()).isEqualTo("competing-histories"));
+    assertThat(abandoned(failover().resume(FailoverProgress.NONE)).rule())
+        .isEqualTo("competing-histories");
     assertThat(world.promotions).isEmpty();
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
   }

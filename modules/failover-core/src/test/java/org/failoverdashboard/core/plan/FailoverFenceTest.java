@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.plan.Results.assertCompleted;
 
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -16,8 +17,7 @@ final class FailoverFenceTest extends DeadPrimary {
     world.promotingNode = cluster.node("beta").id();
     world.server("beta").upstream = "";
 
-    assertThat(failover().resume(world.progress(claim(cluster))))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(world.progress(claim(cluster))));
 
     assertThat(world.log).containsSubsequence("fence alpha", "promote beta");
   }
@@ -36,8 +36,7 @@ final class FailoverFenceTest extends DeadPrimary {
     world.server("alpha").down = false;
     cluster.standbyNames("").maxLossBytes(1);
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
@@ -53,8 +52,7 @@ final class FailoverFenceTest extends DeadPrimary {
     cluster.standbyNames("").maxLossBytes(1);
     world.afterIntent = () -> world.server("alpha").down = false;
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
@@ -67,8 +65,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void fencesPrimaryThatReturnsDuringRepointing() throws InterruptedException {
     world.onCall("record PUBLISH beta", () -> world.server("alpha").down = false);
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.server("alpha").fenced).isTrue();
   }
@@ -84,7 +81,7 @@ final class FailoverFenceTest extends DeadPrimary {
 
     Failover failover =
         new Failover(switchoverClaim, world, world, world, world, world, time, STEP_TIMEOUTS);
-    assertThat(failover.resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover.resume(FailoverProgress.NONE));
 
     assertThat(world.log)
         .containsSubsequence("record [PROMOTE, REPOINT, PROVE]", "fence alpha", "promote beta");
@@ -97,8 +94,7 @@ final class FailoverFenceTest extends DeadPrimary {
     world.intents.add("FENCE alpha");
     world.afterIntent = () -> world.server("alpha").down = false;
 
-    assertThat(failover().resume(world.progress(claim(cluster))))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(world.progress(claim(cluster))));
 
     assertThat(world.server("alpha").fenced).isTrue();
   }
@@ -117,7 +113,7 @@ final class FailoverFenceTest extends DeadPrimary {
                 assertThat(end.reason())
                     .contains("too few WAL positions")
                     .endsWith("; the former primary may be fenced and could not be unfenced"));
-    assertThat(world.log).contains("record [RESTORE, LIFT]");
+    assertThat(world.log).contains("record [RESTORE, UNFENCE]");
   }
 
   /** A disk that is full, say, lets it be neither cut nor given anything back. */
@@ -147,8 +143,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void reportsStoppedPrimaryAsFenced() throws InterruptedException {
     cluster.standbyNames("").maxLossBytes(1);
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.log)
         .contains("fenced: alpha refuses connections")
@@ -160,8 +155,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void quorumIsNotReportedAsFenceWithAsynchronousRoles() throws InterruptedException {
     cluster.withExemptions("ROLE app").maintenance("alpha");
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.log)
         .contains("not fenced: these do not wait for a standby: ROLE app")
@@ -173,8 +167,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void quorumCountsAsFenceWithRemoteWriteCommits() throws InterruptedException {
     cluster.withExemptions("ROLE batch (remote_write)").maintenance("alpha");
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.log).noneMatch(entry -> entry.startsWith("not fenced"));
   }
@@ -184,8 +177,7 @@ final class FailoverFenceTest extends DeadPrimary {
     cluster.withExemptions("ROLE batch (remote_write)").standbyNames("").maxLossBytes(1);
     world.server("alpha").down = false;
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.log).anyMatch(entry -> entry.startsWith("fenced: alpha was made read-only"));
   }
@@ -198,8 +190,7 @@ final class FailoverFenceTest extends DeadPrimary {
     cluster.withExemptions("ROLE app").standbyNames(standbyNames).maxLossBytes(1);
     world.server("alpha").down = false;
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
@@ -211,8 +202,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void reportsNoFenceWithoutEvidence() throws InterruptedException {
     cluster.standbyNames("").maxLossBytes(1).maintenance("alpha");
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.log)
         .contains("not fenced: replication is asynchronous")
@@ -228,7 +218,7 @@ final class FailoverFenceTest extends DeadPrimary {
 
     assertThat(end).isInstanceOf(FailoverResult.Abandoned.class);
     assertThat(world.log)
-        .containsSubsequence("fence alpha", "record [RESTORE, LIFT]", "lift alpha");
+        .containsSubsequence("fence alpha", "record [RESTORE, UNFENCE]", "lift alpha");
     assertThat(world.server("alpha").fenced).isFalse();
   }
 

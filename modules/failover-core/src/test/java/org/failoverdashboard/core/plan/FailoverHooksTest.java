@@ -1,6 +1,8 @@
 package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.plan.Results.abandoned;
+import static org.failoverdashboard.core.plan.Results.assertCompleted;
 
 import java.util.EnumSet;
 import java.util.Map;
@@ -85,9 +87,7 @@ class FailoverHooksTest extends DeadPrimary {
     hookWorld.server("alpha").unresponsive = true;
     failingHooks.add(hook);
 
-    assertThat(runFailover(isolatedCluster))
-        .isInstanceOfSatisfying(
-            FailoverResult.Abandoned.class, end -> assertThat(end.rule()).isEqualTo(rule));
+    assertThat(abandoned(runFailover(isolatedCluster)).rule()).isEqualTo(rule);
     assertThat(hookWorld.promotions).isEmpty();
     assertThat(hookWorld.log)
         .containsSubsequence("restore beta", "AFTER_FAILURE", "record ABANDONED");
@@ -146,7 +146,7 @@ class FailoverHooksTest extends DeadPrimary {
     assertThat(runFailover(isolatedCluster)).isInstanceOf(FailoverResult.Suspended.class);
     hookWorld.leading = true;
 
-    assertThat(runFailover(isolatedCluster)).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(runFailover(isolatedCluster));
     assertThat(hookWorld.log).filteredOn(hook::equals).hasSize(2);
     assertThat(hookWorld.log).filteredOn("FENCE"::equals).hasSize(fenceCount);
     assertThat(hookWorld.promotions).containsExactly("beta");

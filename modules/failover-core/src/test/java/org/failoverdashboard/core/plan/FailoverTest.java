@@ -1,9 +1,11 @@
 package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.plan.Results.abandoned;
+import static org.failoverdashboard.core.plan.Results.assertCompleted;
+import static org.failoverdashboard.core.plan.Results.suspended;
 
 import java.time.Duration;
-import java.util.List;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.junit.jupiter.api.Test;
@@ -54,10 +56,10 @@ final class FailoverTest extends DeadPrimary {
   void reportsPhasesInOrder() throws InterruptedException {
     FailoverResult end = failover().resume(FailoverProgress.NONE);
 
-    assertThat(end).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(end);
     assertThat(world.log)
         .containsSubsequence(
-            "record CUT",
+            "record DETACH",
             "cut beta",
             "cut gamma",
             QUORUM_FENCE_MESSAGE,
@@ -79,10 +81,7 @@ final class FailoverTest extends DeadPrimary {
 
     FailoverResult end = failover().resume(FailoverProgress.NONE);
 
-    assertThat(end)
-        .isInstanceOfSatisfying(
-            FailoverResult.Abandoned.class,
-            it -> assertThat(it.rule()).isEqualTo("loss-not-allowed"));
+    assertThat(abandoned(end).rule()).isEqualTo("loss-not-allowed");
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
     assertThat(world.state).isEqualTo("ABANDONED");
@@ -107,8 +106,7 @@ final class FailoverTest extends DeadPrimary {
   void failoverLeavesNodeInMaintenanceUnchanged() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
   }
@@ -141,7 +139,7 @@ final class FailoverTest extends DeadPrimary {
     FailoverResult end =
         failover().begin(Failover.prefetchUpstreams(cluster.topology(), world, world));
 
-    assertThat(end).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(end);
     assertThat(world.queriedNodes).containsExactly("beta");
   }
 
@@ -156,7 +154,9 @@ final class FailoverTest extends DeadPrimary {
         .isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
 
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
-    assertThat(world.log).contains("failed CUT gamma").doesNotContain("cut gamma", "follow gamma");
+    assertThat(world.log)
+        .contains("failed DETACH gamma")
+        .doesNotContain("cut gamma", "follow gamma");
   }
 
   @Test
@@ -192,12 +192,8 @@ final class FailoverTest extends DeadPrimary {
     world.server("beta").database = "another";
     world.promotingNode = cluster.node("beta").id();
 
-    assertThat(failover().resume(world.progress(claim(cluster))))
-        .isInstanceOfSatisfying(
-            FailoverResult.Suspended.class,
-            it ->
-                assertThat(it.reason())
-                    .contains("beta has a different system identifier than alpha"));
+    assertThat(suspended(failover().resume(world.progress(claim(cluster)))).reason())
+        .contains("beta has a different system identifier than alpha");
     assertThat(world.promotions).isEmpty();
     assertThat(world.publishedPrimary).isNull();
   }
@@ -221,14 +217,6 @@ final class FailoverTest extends DeadPrimary {
     assertThat(world.server("beta").upstream).isEqualTo(expectedUpstream);
   }
 
-  /** An earlier leader cut both, and went away. */
-  private void detachBothStandbys() {
-    for (String name : List.of("beta", "gamma")) {
-      world.server(name).upstream = "";
-      world.storedUpstreams.put(cluster.node(name).id(), "host=alpha");
-    }
-  }
-
   @Test
   void reportsFailedStepAndContinues() throws InterruptedException {
     cluster.maxLossBytes(1);
@@ -236,7 +224,7 @@ final class FailoverTest extends DeadPrimary {
 
     failover().resume(FailoverProgress.NONE);
 
-    assertThat(world.log).contains("failed CUT gamma");
+    assertThat(world.log).contains("failed DETACH gamma");
   }
 
   /** It turns towards beta when its replay has come to the end, maybe in an hour. */
@@ -246,8 +234,7 @@ final class FailoverTest extends DeadPrimary {
         ReplayProgress.of(new Lsn(1000), new Lsn(1000), "Timeout/RecoveryApplyDelay", "1h")
             .heldUpBy();
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.log)
         .containsSubsequence("prove beta locally", "awaiting beta", "published beta", "prove beta");
@@ -270,8 +257,7 @@ final class FailoverTest extends DeadPrimary {
   void localWriteDoesNotCountAsAcknowledged() throws InterruptedException {
     world.synchronousDurability = NodeOperations.WriteDurability.LOCAL;
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.log)
         .containsSubsequence("prove beta", "prove beta locally", "awaiting beta")
@@ -284,8 +270,7 @@ final class FailoverTest extends DeadPrimary {
     cluster.standbyNames("ANY 1 (alpha, beta)");
     world.localDurability = NodeOperations.WriteDurability.ACKNOWLEDGED;
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.log)
         .containsSubsequence("prove beta locally", "writable beta", "streaming again")
@@ -297,8 +282,7 @@ final class FailoverTest extends DeadPrimary {
     world.standbysAcknowledge = false;
     world.onCall("record PUBLISH beta", () -> world.standbysAcknowledge = true);
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.log)
         .containsSubsequence(

@@ -168,7 +168,7 @@ class FakeWorld
   @Override
   public StandbyPosition detach(Node standby, Duration maxWait) throws NodeOperationException {
     call("cut " + standby.name());
-    requireIntent(FailoverStep.CUT, standby);
+    requireIntent(FailoverStep.DETACH, standby);
     Server server = requireRunning(standby);
     if (server.diskFull) {
       throw new NodeOperationException(false, standby.name() + ": No space left on device");
@@ -219,7 +219,7 @@ class FakeWorld
   public StandbyPosition pauseReplication(Node standby, Duration timeout)
       throws NodeOperationException {
     call("pause " + standby.name());
-    requireIntent(FailoverStep.CUT, standby);
+    requireIntent(FailoverStep.DETACH, standby);
     Server server = requireRunning(standby);
     return new StandbyPosition(standby, new Lsn(server.position), server.timeline, true);
   }
@@ -293,7 +293,7 @@ class FakeWorld
   @Override
   public void unfence(Node node) throws NodeOperationException {
     call("lift " + node.name());
-    requireIntent(FailoverStep.LIFT, node);
+    requireIntent(FailoverStep.UNFENCE, node);
     requireRunning(node).fenced = false;
   }
 
@@ -362,7 +362,7 @@ class FakeWorld
     }
     if (!leading || !state.equals("RUNNING")) {
       throw new FailoverLogException(
-          FailoverLogException.Kind.NOT_LEADING, "another observer leads");
+          FailoverLogException.Kind.NOT_LEADING, "another instance leads");
     }
   }
 
@@ -379,9 +379,9 @@ class FakeWorld
   @Override
   public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
       throws FailoverLogException {
-    recordEntry("CUT");
+    recordEntry("DETACH");
     upstreams.forEach((node, upstream) -> {
-      intents.add("CUT " + node.name());
+      intents.add("DETACH " + node.name());
       storedUpstreams.putIfAbsent(node.id(), upstream);
     });
   }
@@ -391,8 +391,7 @@ class FakeWorld
     return lastUpstream;
   }
 
-  @Override
-  public FailoverProgress progress(FailoverClaim claim) {
+  FailoverProgress progress(FailoverClaim claim) {
     return new FailoverProgress(
         promotingNode, intents.contains("FENCE alpha"), storedUpstreams, false, assessment);
   }

@@ -1,6 +1,8 @@
 package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.plan.Results.abandoned;
+import static org.failoverdashboard.core.plan.Results.assertCompleted;
 
 import java.time.Duration;
 import org.failoverdashboard.core.api.GuardVeto;
@@ -12,8 +14,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void renewsStepIntentsOlderThanOneSecond() throws InterruptedException {
     world.afterIntent = () -> time.sleep(STEP_TIMEOUTS.intent());
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.log).containsSubsequence("record [PROMOTE]", "promote beta");
   }
@@ -24,8 +25,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
     world.server("alpha").down = false;
     world.afterIntent = () -> time.sleep(STEP_TIMEOUTS.intent().minusNanos(1));
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.log).doesNotContain("record [PROMOTE]");
   }
@@ -91,17 +91,15 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   @Test
   void failoverContinuesWithoutFailureProofWhenQuorumIsDetached() throws InterruptedException {
-    assertThat(failover().resumeWithoutProof(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resumeWithoutProof(FailoverProgress.NONE));
   }
 
   @Test
   void rollsBackWithoutFailureProofOrDetachedQuorum() throws InterruptedException {
     cluster.standbyNames("").maxLossBytes(1);
 
-    assertThat(failover().resumeWithoutProof(FailoverProgress.NONE))
-        .isInstanceOfSatisfying(
-            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("proof-lost"));
+    assertThat(abandoned(failover().resumeWithoutProof(FailoverProgress.NONE)).rule())
+        .isEqualTo("proof-lost");
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
@@ -112,9 +110,8 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void rollsBackWithoutFailureProofWhenRoleIsAsynchronous() throws InterruptedException {
     cluster.withExemptions("ROLE app");
 
-    assertThat(failover().resumeWithoutProof(FailoverProgress.NONE))
-        .isInstanceOfSatisfying(
-            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("proof-lost"));
+    assertThat(abandoned(failover().resumeWithoutProof(FailoverProgress.NONE)).rule())
+        .isEqualTo("proof-lost");
     assertThat(world.promotions).isEmpty();
   }
 
@@ -149,8 +146,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void suspendedLeaderRenewsIntentBeforePromoting() throws InterruptedException {
     world.afterIntent = () -> time.nanos += Duration.ofSeconds(30).toNanos();
 
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(FailoverProgress.NONE));
 
     assertThat(world.log)
         .containsSubsequence(
@@ -239,8 +235,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   private int countFailoverCalls() throws InterruptedException {
     FakeWorld referenceWorld = new FakeWorld(cluster);
-    assertThat(failover(referenceWorld).resume(FailoverProgress.NONE))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover(referenceWorld).resume(FailoverProgress.NONE));
     return referenceWorld.callCount;
   }
 

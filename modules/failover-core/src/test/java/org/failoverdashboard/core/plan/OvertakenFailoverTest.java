@@ -12,10 +12,7 @@ final class OvertakenFailoverTest extends DeadPrimary {
   private final FailoverProgress progress;
 
   OvertakenFailoverTest() {
-    for (String name : List.of("beta", "gamma")) {
-      world.server(name).upstream = "";
-      world.storedUpstreams.put(cluster.node(name).id(), "host=alpha");
-    }
+    detachBothStandbys();
     progress = world.progress(claim(cluster));
   }
 
@@ -23,8 +20,9 @@ final class OvertakenFailoverTest extends DeadPrimary {
   void overtakenFailoverReattachesStandbysWithoutWaitingForThem() throws InterruptedException {
     world.server("gamma").down = true;
 
-    assertThat(failover().yieldToExternalPromotion(progress, "by-hand", "somebody was promoted"))
-        .isEqualTo(new FailoverResult.Abandoned("by-hand", "somebody was promoted"));
+    assertThat(
+            failover().yieldToExternalPromotion(progress, "by-hand", "another node was promoted"))
+        .isEqualTo(new FailoverResult.Abandoned("by-hand", "another node was promoted"));
 
     assertThat(world.reportedSteps).containsExactly("RESTORE [beta, gamma]");
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
@@ -82,7 +80,8 @@ final class OvertakenFailoverTest extends DeadPrimary {
 
     assertThat(
             List.of(
-                failover().yieldToExternalPromotion(progress, "by-hand", "somebody was promoted"),
+                failover()
+                    .yieldToExternalPromotion(progress, "by-hand", "another node was promoted"),
                 failover().cancelPromotion(progress, beta),
                 failover()
                     .abandonWithoutRollback(

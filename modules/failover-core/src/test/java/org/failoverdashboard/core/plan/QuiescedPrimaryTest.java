@@ -2,6 +2,7 @@ package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.core.plan.LivingWorld.options;
+import static org.failoverdashboard.core.plan.Results.assertCompleted;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class QuiescedPrimaryTest extends LivingPrimary {
   @Test
   void doesNotFencePrimaryBeforeTargetIsPublished() throws InterruptedException {
-    assertThat(switchover().begin(options(cluster))).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchover().begin(options(cluster)));
 
     assertThat(world.log)
         .containsSubsequence("published beta", "fence alpha")
@@ -55,7 +56,11 @@ final class QuiescedPrimaryTest extends LivingPrimary {
 
     assertThat(world.log)
         .endsWith(
-            "failed CUT beta", "release alpha", "released alpha", "restore beta", "restore gamma");
+            "failed DETACH beta",
+            "release alpha",
+            "released alpha",
+            "restore beta",
+            "restore gamma");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.plan.Results.assertCompleted;
 
 import java.time.Duration;
 import org.failoverdashboard.monitoring.api.observations.TimelineProof;
@@ -165,8 +166,7 @@ final class ReplayWaitTest extends DeadPrimary {
     world.server("beta").unresponsive = false;
     world.server("beta").position = position;
 
-    assertThat(failover().resume(world.progress(claim(cluster))))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover().resume(world.progress(claim(cluster))));
     assertThat(world.publishedLossless).isEqualTo(lossless);
   }
 

@@ -18,7 +18,7 @@ class StepAuthorizerTest {
 
   private final TestCluster cluster = TestCluster.deadPrimary();
   private final Map<FailoverStep, List<Node>> detachStep =
-      Map.of(FailoverStep.CUT, List.of(cluster.node("beta")));
+      Map.of(FailoverStep.DETACH, List.of(cluster.node("beta")));
   private final FakeWorld world = new FakeWorld(cluster);
   private final FakeTime time = new FakeTime();
   private final StepAuthorizer stepAuthorizer =
@@ -45,20 +45,20 @@ class StepAuthorizerTest {
   void acceptsIntentWrittenJustUnderTimeLimit() throws FailoverLogException {
     stepAuthorizer.recordIntent(detachStep, () -> simulateSlowRecord(MAX_INTENT_AGE.minusNanos(1)));
 
-    assertThat(world.reportedSteps).containsExactly("CUT [beta]");
+    assertThat(world.reportedSteps).containsExactly("DETACH [beta]");
   }
 
   @Test
   void renewsExpiredIntentBeforeStep() throws Exception {
     stepAuthorizer.recordIntent(detachStep);
     time.sleep(MAX_INTENT_AGE.minusNanos(1));
-    stepAuthorizer.renewIntent(FailoverStep.CUT, cluster.node("beta"));
-    assertThat(world.log).containsExactly("record [CUT]");
+    stepAuthorizer.renewIntent(FailoverStep.DETACH, cluster.node("beta"));
+    assertThat(world.log).containsExactly("record [DETACH]");
 
     time.sleep(Duration.ofNanos(1));
-    stepAuthorizer.renewIntent(FailoverStep.CUT, cluster.node("beta"));
+    stepAuthorizer.renewIntent(FailoverStep.DETACH, cluster.node("beta"));
 
-    assertThat(world.log).containsExactly("record [CUT]", "record [CUT]");
+    assertThat(world.log).containsExactly("record [DETACH]", "record [DETACH]");
   }
 
   private void simulateSlowRecord(Duration duration) {

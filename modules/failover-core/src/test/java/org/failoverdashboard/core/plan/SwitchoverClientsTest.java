@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.plan.Results.assertCompleted;
 
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,7 @@ final class SwitchoverClientsTest extends LivingPrimary
   void logicalSlotConsumersStopBeforePromotion() throws InterruptedException {
     world.writesBackgroundWal = true;
 
-    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver());
     assertThat(consumerPosition).isLessThanOrEqualTo(world.forkPosition);
     assertThat(world.log)
         .containsSubsequence(
@@ -43,7 +44,7 @@ final class SwitchoverClientsTest extends LivingPrimary
 
   @Test
   void pausesClientsOnlyAfterThePreparation() throws InterruptedException {
-    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver());
 
     assertThat(world.log)
         .containsSubsequence("await stream of gamma", "pause clients", "quiesce alpha");
@@ -53,7 +54,7 @@ final class SwitchoverClientsTest extends LivingPrimary
   void stopsThePrimaryWhileTheTargetStillStreams() throws InterruptedException {
     shutdown = _ -> world.log.add("stop alpha");
 
-    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver());
     assertThat(world.log)
         .containsSubsequence("catch up beta", "stop alpha", "cut beta", "promote beta");
   }
@@ -65,7 +66,7 @@ final class SwitchoverClientsTest extends LivingPrimary
           throw new NodeOperationException(false, "no route to host");
         };
 
-    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver());
   }
 
   private FailoverResult switchOver() throws InterruptedException {

@@ -1,6 +1,8 @@
 package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.plan.Results.abandoned;
+import static org.failoverdashboard.core.plan.Results.assertCompleted;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -32,7 +34,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
   void operatorCanAcceptAnUnprovenPath() throws InterruptedException {
     world.server("beta").rejectsReplication = true;
 
-    assertThat(switchOver("target-not-ready")).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver("target-not-ready"));
   }
 
   @Test
@@ -56,7 +58,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
       throws InterruptedException {
     cluster.standbyNames("gamma").writes("alpha", 1000);
 
-    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver());
     assertThat(world.log)
         .containsOnlyOnce("attach gamma")
         .containsSubsequence("catch up beta", "attach gamma", "await stream of gamma", "cut beta");
@@ -67,7 +69,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
     SwitchoverOptions options = LivingWorld.options(cluster);
     cluster.priority("gamma", 9);
 
-    assertThat(switchover().begin(options)).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchover().begin(options));
     assertThat(world.log).contains("attach gamma").doesNotContain("cut gamma");
   }
 
@@ -93,7 +95,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
   void laggingTargetCatchesUpThroughTheOtherStandby() throws InterruptedException {
     lagBySeconds(100);
 
-    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver());
     assertThat(world.log)
         .containsSubsequence(
             "attach beta",
@@ -114,7 +116,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
     assertEndsUnnoticed("long-pause", "would pause for about");
 
     world.state = "RUNNING";
-    assertThat(switchOver("long-pause")).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver("long-pause"));
   }
 
   @Test
@@ -133,7 +135,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
     lagBySeconds(43);
     pauseLimit = PauseLimit.of(Duration.ofSeconds(30));
 
-    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver());
   }
 
   @Test
@@ -148,7 +150,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
   void startsANewSegmentInGrowingPieces() throws InterruptedException {
     world.servers.values().forEach(server -> server.position = SEGMENT_BYTES / 2);
 
-    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver());
     assertThat(world.padding).startsWith(32L << 10, 64L << 10);
     assertThat(world.forkPosition).isBetween(SEGMENT_BYTES, SEGMENT_BYTES + (64 << 10));
   }
@@ -158,7 +160,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
     world.servers.values().forEach(server -> server.position = SEGMENT_BYTES / 2);
     world.bytesPerPoll = 20_000;
 
-    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver());
     assertThat(world.padding).containsExactly(32L << 10, 64L << 10);
   }
 
@@ -172,7 +174,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
             assertThat(world.replayPositions.get(standby).getAsLong())
                 .isGreaterThan(SEGMENT_BYTES - 1_000_000));
 
-    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver());
   }
 
   @ParameterizedTest
@@ -184,7 +186,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
     assertThat(world.log).doesNotContain("attach gamma");
 
     world.state = "RUNNING";
-    assertThat(switchOver("long-pause")).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver("long-pause"));
   }
 
   @ParameterizedTest
@@ -202,7 +204,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
     replayBacklog("gamma", 12_000_000, 0);
     world.onCall("await stream of gamma", world.replayPositions::clear);
 
-    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver());
   }
 
   @Test
@@ -210,7 +212,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
     cluster.standbyNames("").writes("alpha", 1000).streams("beta", 1000);
     replayBacklog("gamma", 12_000_000, 0);
 
-    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchOver());
   }
 
   private void replayBacklog(String standby, long bytes, long bytesPerSecond) {
@@ -231,13 +233,9 @@ final class SwitchoverPreparationTest extends LivingPrimary
   }
 
   private void assertEndsUnnoticed(String rule, String reason) throws InterruptedException {
-    assertThat(switchOver())
-        .isInstanceOfSatisfying(
-            FailoverResult.Abandoned.class,
-            it -> {
-              assertThat(it.rule()).isEqualTo(rule);
-              assertThat(it.reason()).contains(reason);
-            });
+    var result = abandoned(switchOver());
+    assertThat(result.rule()).isEqualTo(rule);
+    assertThat(result.reason()).contains(reason);
     assertThat(world.log).doesNotContain("quiesce alpha", "cut beta");
   }
 

@@ -2,6 +2,7 @@ package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.core.plan.LivingWorld.options;
+import static org.failoverdashboard.core.plan.Results.assertCompleted;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
   @Test
   void reportsTargetThatRespondsTooLate() throws InterruptedException {
     world.server("beta").unresponsive = true;
-    world.onCall("record CUT", () -> world.server("beta").unresponsive = false);
+    world.onCall("record DETACH", () -> world.server("beta").unresponsive = false);
 
     assertThat(switchover().begin(options(cluster)))
         .isEqualTo(new FailoverResult.Abandoned("target-lost", "beta did not respond"));
@@ -62,7 +63,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
 
   @Test
   void recordsLosslessSwitchover() throws InterruptedException {
-    assertThat(switchover().begin(options(cluster))).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchover().begin(options(cluster)));
 
     assertThat(world.publishedLossless).isTrue();
   }
@@ -72,7 +73,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
   void doesNotRecordLosslessWithAsynchronousRoles() throws InterruptedException {
     cluster.withExemptions("ROLE app");
 
-    assertThat(switchover().begin(options(cluster))).isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchover().begin(options(cluster)));
 
     assertThat(world.publishedLossless).isFalse();
   }

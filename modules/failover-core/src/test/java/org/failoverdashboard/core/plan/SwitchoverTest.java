@@ -2,6 +2,8 @@ package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.core.plan.LivingWorld.options;
+import static org.failoverdashboard.core.plan.Results.abandoned;
+import static org.failoverdashboard.core.plan.Results.assertCompleted;
 
 import java.time.Duration;
 import java.util.List;
@@ -27,18 +29,17 @@ class SwitchoverTest {
 
   @Test
   void runsSwitchoverStepsInOrder() throws InterruptedException {
-    assertThat(switchover(world).begin(options(cluster)))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchover(world).begin(options(cluster)));
 
     assertThat(world.log)
         .containsSubsequence(
-            "record CUT",
+            "record DETACH",
             "record [RESTORE]",
             "measure lag of beta",
             "record [REPOINT]",
             "attach gamma",
             "await stream of gamma",
-            "record [QUIESCE, CUT, RELEASE]",
+            "record [QUIESCE, DETACH, RELEASE]",
             "quiesce alpha",
             "quiesced alpha",
             "catch up beta",
@@ -57,9 +58,7 @@ class SwitchoverTest {
 
     FailoverResult end = switchover(world).begin(options(cluster));
 
-    assertThat(end)
-        .isInstanceOfSatisfying(
-            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-behind"));
+    assertThat(abandoned(end).rule()).isEqualTo("target-behind");
     assertRestored(world, "");
     assertThat(world.log).contains("released alpha", "failed QUIESCE beta");
     assertThat(world.reportedSteps).contains("RELEASE [alpha]");
@@ -135,9 +134,7 @@ class SwitchoverTest {
 
     FailoverResult end = switchover(world).begin(options(cluster));
 
-    assertThat(end)
-        .isInstanceOfSatisfying(
-            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-behind"));
+    assertThat(abandoned(end).rule()).isEqualTo("target-behind");
     assertRestored(world, "");
     assertThat(world.log).contains("restore gamma").doesNotContain("restore beta");
   }
@@ -158,8 +155,7 @@ class SwitchoverTest {
   @Test
   void readsFinalWalPositionAfterDetachingOtherStandbys() throws InterruptedException {
     cluster.standbyNames("gamma").writes("alpha", 1000);
-    assertThat(switchover(world).begin(options(cluster)))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchover(world).begin(options(cluster)));
 
     assertThat(world.log)
         .containsSubsequence("cut gamma", "quiesce alpha", "catch up beta", "cut beta");
@@ -172,8 +168,7 @@ class SwitchoverTest {
     world.server("gamma").receivesFrom = cluster.node("alpha").replicationAddress();
     world.writesBackgroundWal = true;
 
-    assertThat(switchover(world).begin(options(cluster)))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchover(world).begin(options(cluster)));
 
     assertThat(world.server("gamma").position).isLessThanOrEqualTo(world.forkPosition);
     assertThat(world.log).containsSubsequence("end senders of alpha", "quiesce alpha", "cut beta");
@@ -202,8 +197,7 @@ class SwitchoverTest {
 
     assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
     assertThat(world.state).isEqualTo("RUNNING");
-    assertThat(failover(world).resume(world.progress(claim())))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(failover(world).resume(world.progress(claim())));
     assertThat(world.promotions).hasSize(1);
   }
 
@@ -350,7 +344,7 @@ class SwitchoverTest {
 
     assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
     assertRestored(world, "");
-    assertThat(world.log).contains("record [CUT]").doesNotContain("record [RELEASE]");
+    assertThat(world.log).contains("record [DETACH]").doesNotContain("record [RELEASE]");
   }
 
   /** It answers, if late, and takes no longer from clients than a target may. */
@@ -388,10 +382,7 @@ class SwitchoverTest {
 
     FailoverResult end = switchover(world).begin(options(cluster));
 
-    assertThat(end)
-        .isInstanceOfSatisfying(
-            FailoverResult.Abandoned.class,
-            it -> assertThat(it.rule()).isEqualTo("target-held-up"));
+    assertThat(abandoned(end).rule()).isEqualTo("target-held-up");
     assertRestored(world, "");
   }
 
@@ -400,8 +391,7 @@ class SwitchoverTest {
     world.server("beta").replayBlocker = "its restore_command is running";
     world.brieflyBlocked = true;
 
-    assertThat(switchover(world).begin(options(cluster)))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchover(world).begin(options(cluster)));
   }
 
   @FunctionalInterface
@@ -446,8 +436,7 @@ class SwitchoverTest {
 
   private int countSwitchoverCalls() throws InterruptedException {
     LivingWorld referenceWorld = new LivingWorld(cluster);
-    assertThat(switchover(referenceWorld).begin(options(cluster)))
-        .isInstanceOf(FailoverResult.Completed.class);
+    assertCompleted(switchover(referenceWorld).begin(options(cluster)));
     return referenceWorld.callCount;
   }
 

@@ -39,6 +39,7 @@ import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
@@ -66,6 +67,13 @@ final class Answers {
   private OwnershipRecord ownershipRecord = OwnershipRecord.of(OWN_INSTALLATION);
   private @Nullable ManagerStatus managerStatus;
   private DeploymentFacts deploymentFacts = new DeploymentFacts(true, true, true, null, null);
+  private InstallationLayout layout = InstallationLayout.UNKNOWN;
+  private List<PeerView> peerViews = List.of();
+  private List<ClientProblem> clientProblems = List.of();
+  private List<ArchiveGap> archiveGaps = List.of();
+  private List<TrackedDependent> dependents = List.of();
+  private List<ReplayBacklog> backlogs = List.of();
+  private Set<Safeguard> safeguards = Set.of();
 
   Answers(TestCluster cluster) {
     this.cluster = cluster;
@@ -133,14 +141,8 @@ final class Answers {
   }
 
   Answers remembers(Dependent dependent, TrackedDependent.DependentStatus status) {
-    deploymentFacts =
-        deploymentFacts.withDependents(
-            List.of(
-                new TrackedDependent(
-                    TestClients.sighting(dependent, Instant.EPOCH),
-                    status,
-                    Instant.EPOCH,
-                    Instant.EPOCH)));
+    var sighting = TestClients.sighting(dependent, Instant.EPOCH);
+    dependents = List.of(new TrackedDependent(sighting, status, Instant.EPOCH, Instant.EPOCH));
     return this;
   }
 
@@ -160,9 +162,7 @@ final class Answers {
   }
 
   Answers clientProblem(Cause cause) {
-    deploymentFacts =
-        deploymentFacts.withClientProblems(
-            List.of(new ClientProblem(cause, "pool:6432", "a detail")));
+    clientProblems = List.of(new ClientProblem(cause, "pool:6432", "a detail"));
     return this;
   }
 
@@ -190,16 +190,12 @@ final class Answers {
 
   Answers archiveGap(BackfillMethod method) {
     ArchivePosition start = new ArchivePosition("beta", "1", 1, 5, false);
-    deploymentFacts =
-        deploymentFacts.withArchiveGaps(
-            List.of(new ArchiveGap(start, 8, new WalFileNames(16 << 20), 5, method)));
+    archiveGaps = List.of(new ArchiveGap(start, 8, new WalFileNames(16 << 20), 5, method));
     return this;
   }
 
   Answers replayBacklog(String node, @Nullable Duration delay) {
-    deploymentFacts =
-        deploymentFacts.withReplayBacklogs(
-            List.of(new ReplayBacklog(cluster.node(node).id(), 378L << 20, delay)));
+    backlogs = List.of(new ReplayBacklog(cluster.node(node).id(), 378L << 20, delay));
     return this;
   }
 
@@ -228,7 +224,7 @@ final class Answers {
   }
 
   Answers layout(InstallationLayout layout) {
-    deploymentFacts = deploymentFacts.withLayout(layout);
+    this.layout = layout;
     return this;
   }
 
@@ -262,7 +258,11 @@ final class Answers {
   }
 
   Readiness readiness() {
-    return ReadinessTable.of(snapshot(), deploymentFacts, ownership(), Instant.EPOCH);
+    DeploymentFacts deployment =
+        deploymentFacts
+            .withInstances(layout, peerViews)
+            .withCluster(clientProblems, archiveGaps, dependents, backlogs, safeguards);
+    return ReadinessTable.of(snapshot(), deployment, ownership(), Instant.EPOCH);
   }
 
   OwnershipResolver ownership() {
@@ -329,7 +329,7 @@ final class Answers {
   }
 
   Answers expects(Safeguard safeguard) {
-    deploymentFacts = deploymentFacts.withSafeguards(Set.of(safeguard));
+    safeguards = Set.of(safeguard);
     return this;
   }
 
@@ -369,18 +369,18 @@ final class Answers {
 
   Answers rejectingAnotherInstance(String node) {
     var failure = new PeerView.Unusable(node, FailureKind.AUTHENTICATION, Instant.EPOCH);
-    deploymentFacts =
-        deploymentFacts.withPeerViews(
-            List.of(
-                new PeerView(
-                    "other",
-                    cluster.cluster().id(),
-                    "orders",
-                    1,
-                    Diagnosis.Kind.HEALTHY,
-                    "",
-                    List.of(failure),
-                    Duration.ZERO)));
+    ClusterId id = cluster.cluster().id();
+    peerViews =
+        List.of(
+            new PeerView(
+                "other",
+                id,
+                "orders",
+                1,
+                Diagnosis.Kind.HEALTHY,
+                "",
+                List.of(failure),
+                Duration.ZERO));
     return this;
   }
 }

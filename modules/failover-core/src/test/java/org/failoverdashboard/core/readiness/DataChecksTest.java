@@ -9,6 +9,9 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.OperationBlocker;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.domain.Drawbacks;
+import org.failoverdashboard.core.domain.OperationBlockers;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.junit.jupiter.api.Test;
@@ -22,7 +25,7 @@ class DataChecksTest {
   }
 
   private Decision failover(TestCluster cluster) {
-    return cluster.snapshot().rankedBy(servers.readiness()).decide();
+    return RuleTable.decide(Drawbacks.rank(cluster.snapshot(), servers.readiness()));
   }
 
   private void useCollations(String beta, String gamma) {
@@ -48,7 +51,9 @@ class DataChecksTest {
     while (!remaining.isEmpty()) {
       Decision decision = switchover(overridden.toArray(String[]::new));
       assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
-      assertThat(decision.obstacles()).extracting(OperationBlocker::lift).isEqualTo(remaining);
+      assertThat(OperationBlockers.of(decision))
+          .extracting(OperationBlocker::lift)
+          .isEqualTo(remaining);
       overridden.add(remaining.removeFirst());
     }
 
@@ -80,7 +85,7 @@ class DataChecksTest {
 
     assertThat(switchover().subject()).isEqualTo(servers.cluster.node("gamma").id());
     assertThat(failover(failed).bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
-    assertThat(failover(failed).obstacles())
+    assertThat(OperationBlockers.of(failover(failed)))
         .extracting(OperationBlocker::lift)
         .containsExactly("other-locales", "loss-not-allowed");
   }
@@ -94,7 +99,7 @@ class DataChecksTest {
     Decision refused = failover(TestCluster.deadPrimary());
 
     assertThat(refused.outcome()).isEqualTo(DecisionOutcome.REFUSE);
-    assertThat(refused.obstacles())
+    assertThat(OperationBlockers.of(refused))
         .extracting(OperationBlocker::lift)
         .containsExactly("other-locales");
     assertThat(failover(TestCluster.deadPrimary().failoverRequested("other-locales")).outcome())

@@ -11,6 +11,7 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.OperationBlocker;
+import org.failoverdashboard.core.domain.OperationBlockers;
 import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.slots.LogicalSlot;
 import org.failoverdashboard.core.slots.LogicalSlotState;
@@ -41,7 +42,7 @@ class LogicalSlotLossTest {
             switchover(), SwitchoverRules.drill(servers.snapshot(), null, servers.readiness()))) {
       assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
       assertThat(decision.reason()).contains("beta would lose", "cdc (wal_level");
-      assertThat(decision.obstacles())
+      assertThat(OperationBlockers.of(decision))
           .extracting(OperationBlocker::lift)
           .containsExactly(SLOT_LOSS_RULE);
     }
@@ -54,7 +55,7 @@ class LogicalSlotLossTest {
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.SWITCH_OVER);
     assertThat(decision.reason()).contains("cdc");
-    assertThat(decision.lifted()).extracting(GuardVeto::guard).containsExactly(SLOT_LOSS_RULE);
+    assertThat(decision.overridden()).extracting(GuardVeto::guard).containsExactly(SLOT_LOSS_RULE);
   }
 
   @Test

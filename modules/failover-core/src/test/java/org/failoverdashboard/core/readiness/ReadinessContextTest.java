@@ -56,7 +56,7 @@ class ReadinessContextTest {
                 new DeploymentFacts(true, true, true, null, null),
                 servers.ownership())
             .withFindings(
-                List.of(new Finding("any", severity, "beta", "It is so.", "Mend it.", null)));
+                List.of(new Finding("any", severity, "beta", "It is so.", "Fix it.", null)));
 
     assertThat(context.blocksPromotion(cluster.node("beta")))
         .isEqualTo(severity == Severity.FORBIDS_BOTH);

@@ -67,11 +67,7 @@ class ReadinessTableTest {
   }
 
   private static TestCluster asynchronousCluster() {
-    return new TestCluster()
-        .standbyNames("")
-        .writes("alpha", 1000)
-        .streams("beta", 1000)
-        .streams("gamma", 1000);
+    return new TestCluster().standbyNames("").allStream();
   }
 
   /** It says that of beta. */
@@ -354,7 +350,7 @@ class ReadinessTableTest {
         new Case(
             it ->
                 lossTolerant(FailureResponse.FAIL_OVER)
-                    .addFact("beta", Kind.STREAMS_TO_NOBODY, "", "", ""),
+                    .addFact("beta", Kind.NO_REPLICATION_ENTRY, "", "", ""),
             "not-followed beta",
             "region-loses-data"),
         new Case(
@@ -555,9 +551,7 @@ class ReadinessTableTest {
                         new TestCluster()
                             .withReceiverName("beta", "db2")
                             .standbyNames("ANY 1 (alpha, db2, gamma)")
-                            .writes("alpha", 1000)
-                            .streams("beta", 1000)
-                            .streams("gamma", 1000))
+                            .allStream())
                     .rejoiningWithoutNames(),
             "rejoins-uncounted beta"),
         new Case(
@@ -802,12 +796,7 @@ class ReadinessTableTest {
   /** Names that let anybody confirm a commit prove no more than none. */
   @Test
   void wildcardQuorumCannotFenceUnresponsivePrimary() {
-    TestCluster cluster =
-        new TestCluster()
-            .standbyNames("*")
-            .writes("alpha", 1000)
-            .streams("beta", 1000)
-            .streams("gamma", 1000);
+    TestCluster cluster = new TestCluster().standbyNames("*").allStream();
     Answers servers = new Answers(cluster.maxLossBytes(1000));
 
     assertThat(servers.readiness().findings())

@@ -8,6 +8,7 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.junit.jupiter.api.Test;
 
 class ReplayChecksTest {
@@ -18,7 +19,7 @@ class ReplayChecksTest {
     DecisionSnapshot now = servers.snapshot();
 
     FailoverVerdict verdict =
-        VerdictRules.of(now, servers.readiness(), now.ifPrimaryDied().decide());
+        VerdictRules.of(now, servers.readiness(), RuleTable.decide(now.ifPrimaryDied()));
 
     assertThat(verdict.state()).isEqualTo(FailoverVerdict.FailoverState.READY);
     assertThat(verdict.reason()).contains("gamma has 378", "would add about 5 s");
@@ -60,12 +61,7 @@ class ReplayChecksTest {
   }
 
   private static TestCluster cluster(String standbyNames) {
-    return new TestCluster()
-        .standbyNames(standbyNames)
-        .maxLossBytes(1000)
-        .writes("alpha", 1000)
-        .streams("beta", 1000)
-        .streams("gamma", 1000);
+    return new TestCluster().standbyNames(standbyNames).maxLossBytes(1000).allStream();
   }
 
   private static List<String> withBacklogOnGamma(TestCluster cluster) {

@@ -126,7 +126,7 @@ class StandbyFindingsTest {
   @ValueSource(strings = {"localhost", "127.0.0.1"})
   void singleHostClusterNeedsNoRemoteReplicationEntry(String host) {
     cluster.withNode(host);
-    servers.addFact("beta", Kind.STREAMS_TO_NOBODY, "", "", "");
+    servers.addFact("beta", Kind.NO_REPLICATION_ENTRY, "", "", "");
 
     assertThat(servers.findings()).noneMatch(finding -> finding.startsWith("not-followed"));
   }

@@ -7,6 +7,7 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,12 +34,7 @@ class SynchronousCommitFindingsTest {
   @Test
   void warnsWhenSynchronousStandbyNamesOmitsFormerPrimary() {
     String names = "ANY 1 (beta, gamma)";
-    TestCluster cluster =
-        new TestCluster()
-            .standbyNames(names)
-            .writes("alpha", 1000)
-            .streams("beta", 1000)
-            .streams("gamma", 1000);
+    TestCluster cluster = new TestCluster().standbyNames(names).allStream();
     Answers servers = withStandbyNames(cluster, names);
 
     assertThat(servers.findings())
@@ -158,9 +154,7 @@ class SynchronousCommitFindingsTest {
         .withReceiverName("beta", "15/main")
         .withReceiverName("gamma", "15/main")
         .standbyNames(names)
-        .writes("alpha", 1000)
-        .streams("beta", 1000)
-        .streams("gamma", 1000);
+        .allStream();
   }
 
   @Test
@@ -182,7 +176,8 @@ class SynchronousCommitFindingsTest {
                 .statement());
     String suggestedNames = statement.split("'", -1)[1];
 
-    assertThat(withDebianNames(suggestedNames).snapshot().ifPrimaryDied().decide().outcome())
+    assertThat(
+            RuleTable.decide(withDebianNames(suggestedNames).snapshot().ifPrimaryDied()).outcome())
         .isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(suggestedNames).isEqualTo("ANY 1 (\"alpha\", \"15/main\")");
   }

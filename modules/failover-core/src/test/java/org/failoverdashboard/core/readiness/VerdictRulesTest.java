@@ -146,13 +146,7 @@ class VerdictRulesTest {
 
   @Test
   void asynchronousVerdictSaysThatALostHostNeedsAnOperator() {
-    TestCluster cluster =
-        new TestCluster()
-            .standbyNames("")
-            .writes("alpha", 1000)
-            .streams("beta", 1000)
-            .streams("gamma", 1000)
-            .maxLossBytes(1000);
+    TestCluster cluster = new TestCluster().standbyNames("").allStream().maxLossBytes(1000);
 
     assertThat(verdict(cluster.onSilenceWithoutQuorum(FailureResponse.ALERT)).reason())
         .startsWith("If PostgreSQL crashes")

@@ -53,8 +53,7 @@ class CircuitBreakerExemptionTest {
                   FailoverQueueTest.cluster(number, "c" + number), unreachable.nodes()),
               fixture.observed().diagnosis()));
     }
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
     supervisor.evaluate();
     assertThat(fixture.eventTypes()).contains("fleet.storm_brake_engaged");
     return fixture.eventTypes();

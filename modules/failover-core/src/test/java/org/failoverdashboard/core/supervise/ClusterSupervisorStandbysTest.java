@@ -19,7 +19,7 @@ class ClusterSupervisorStandbysTest {
 
   /** Nothing may be pointed anywhere while standbys are cut. */
   @ParameterizedTest
-  @ValueSource(strings = {"a running failover", "an order", "a suspicion"})
+  @ValueSource(strings = {"a running failover", "a request", "a suspicion"})
   void stopsRepointingWhenThePrimaryMayChange(String trigger) throws InterruptedException {
     fixture
         .testCluster
@@ -37,7 +37,7 @@ class ClusterSupervisorStandbysTest {
 
     switch (trigger) {
       case "a running failover" -> supervisor.resume(fixture.claim());
-      case "an order" ->
+      case "a request" ->
           supervisor.submit(fixture.operation(PendingOperation.Kind.ADOPT, "beta", "it is"));
       default -> fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
     }

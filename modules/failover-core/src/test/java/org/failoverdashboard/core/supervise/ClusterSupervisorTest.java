@@ -13,7 +13,6 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.plan.FailoverLogException;
-import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
 import org.failoverdashboard.core.supervise.fleet.FailoverQueue;
 import org.failoverdashboard.core.supervise.fleet.FailoverQueueTest;
@@ -99,8 +98,7 @@ class ClusterSupervisorTest {
   @Test
   void suspectedClustersShareOnePollingRate() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
     fixture.fleet.addAll(Collections.nCopies(12, fixture.observed()));
     supervisor.evaluate();
     fixture.fleet.addAll(Collections.nCopies(1000, fixture.observed()));
@@ -123,8 +121,7 @@ class ClusterSupervisorTest {
   @Test
   void shortensPollingIntervalOnceSilenceLimitExpires() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
-    long failedNanos =
-        fixture.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
+    long failedNanos = fixture.primaryFailedNanos();
     SnapshotFactory snapshotFactory = fixture.snapshotFactory();
     fixture.nanos = failedNanos + Duration.ofMillis(430).toNanos();
     ClusterSupervisor supervisor = fixture.supervisor(snapshotFactory);
@@ -141,8 +138,7 @@ class ClusterSupervisorTest {
   void failsOverImmediatelyWhenWitnessesConfirmFailure() throws InterruptedException {
     TestCluster deadCluster = fixture.testCluster;
     fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
     fixture.testCluster = deadCluster;
     supervisor.evaluate();
 
@@ -153,11 +149,7 @@ class ClusterSupervisorTest {
   /** The records of the failover that cut them are lost, and so is the observer that led it. */
   @Test
   void reattachesDetachedStandbysAsWitnesses() throws InterruptedException {
-    fixture.testCluster =
-        TestCluster.healthy()
-            .refusesPastSilenceLimit("alpha")
-            .detached("beta", 1000)
-            .detached("gamma", 1000);
+    fixture.testCluster = TestCluster.leftDetached().detached("gamma", 1000);
 
     assertThat(fixture.supervisor().evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
 
@@ -168,11 +160,7 @@ class ClusterSupervisorTest {
 
   @Test
   void reportsADetachedStandbyWithAnUnknownUpstream() throws InterruptedException {
-    fixture.testCluster =
-        TestCluster.healthy()
-            .refusesPastSilenceLimit("alpha")
-            .detached("beta", 1000)
-            .detached("gamma", 1000);
+    fixture.testCluster = TestCluster.leftDetached().detached("gamma", 1000);
     fixture.repository.lastUpstream = "";
     ClusterSupervisor supervisor = fixture.supervisor();
 
@@ -280,7 +268,7 @@ class ClusterSupervisorTest {
   @Test
   void abandonsResumedFailoverWhenClusterIsPaused() throws InterruptedException {
     fixture.testCluster.paused();
-    fixture.repository.progress = progressAfterDetach();
+    fixture.recordProgress(null, false);
 
     resume();
 
@@ -291,9 +279,7 @@ class ClusterSupervisorTest {
   @Test
   void finishesRecordedPromotionEvenIfClusterIsPaused() throws InterruptedException {
     fixture.testCluster.detached("beta", 1000).paused();
-    fixture.repository.progress =
-        new FailoverProgress(
-            fixture.testCluster.node("beta").id(), false, progressAfterDetach().upstreams());
+    fixture.recordProgress("beta", false);
 
     resume();
 
@@ -339,7 +325,7 @@ class ClusterSupervisorTest {
             .receivesNothing("gamma", 1000)
             .standbyNames("")
             .maxLossBytes(1);
-    fixture.repository.progress = progressAfterDetach();
+    fixture.recordProgress(null, false);
 
     ClusterSupervisor supervisor = fixture.supervisor();
     supervisor.resume(fixture.claim());
@@ -355,8 +341,7 @@ class ClusterSupervisorTest {
   void keepsAPrimaryThatReturnsBeforeThePromotion() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy();
     fixture.servers.downNodes.clear();
-    fixture.repository.progress =
-        new FailoverProgress(null, true, progressAfterDetach().upstreams());
+    fixture.recordProgress(null, true);
 
     resume();
 
@@ -404,10 +389,7 @@ class ClusterSupervisorTest {
     supervisor.evaluate();
     supervisor.evaluate();
 
-    assertThat(fixture.events)
-        .filteredOn(event -> event.type().equals("incident.recovered"))
-        .singleElement()
-        .satisfies(event -> assertThat(event.incident()).isEqualTo(localIncidentId));
+    assertThat(fixture.singleEvent("incident.recovered").incident()).isEqualTo(localIncidentId);
   }
 
   @Test
@@ -462,9 +444,7 @@ class ClusterSupervisorTest {
   @Test
   void declaresAPromotedNodeDeadOnlyWithEnoughVotes() throws InterruptedException {
     fixture.testCluster.observersRequired(2).maxLossBytes(10_000);
-    fixture.repository.progress =
-        new FailoverProgress(
-            fixture.testCluster.node("beta").id(), false, progressAfterDetach().upstreams());
+    fixture.recordProgress("beta", false);
     fixture.servers.downNodes.add("beta");
     fixture.testCluster.refuses("beta").receivesNothing("gamma", 1000);
 
@@ -502,19 +482,6 @@ class ClusterSupervisorTest {
   }
 
   private void resume() throws InterruptedException {
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.resume(fixture.claim());
-    assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.WHEN_WOKEN);
-  }
-
-  private FailoverProgress progressAfterDetach() {
-    return new FailoverProgress(
-        null,
-        false,
-        Map.of(
-            fixture.testCluster.node("beta").id(),
-            "host=alpha",
-            fixture.testCluster.node("gamma").id(),
-            "host=alpha"));
+    assertThat(fixture.resume(fixture.claim())).isEqualTo(NextEvaluation.WHEN_WOKEN);
   }
 }

@@ -31,8 +31,7 @@ class ClusterSupervisorWaitingTest {
   @Test
   void pollingIntervalResetsWhenLongSilenceLimitExpires() throws InterruptedException {
     fixture.testCluster.fails("alpha", FailureKind.TIMED_OUT);
-    long failedNanos =
-        fixture.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
+    long failedNanos = fixture.primaryFailedNanos();
     fixture.nanos =
         failedNanos
             + fixture.testCluster.cluster().policy().silenceLimit().minusSeconds(30).toNanos();

@@ -4,15 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.FailoverProgress;
-import org.failoverdashboard.core.plan.HookRunner;
-import org.failoverdashboard.core.plan.SlotHandover;
-import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
@@ -75,22 +71,7 @@ class ClusterSupervisorYieldingTest {
   @Test
   void reevaluatesAtOnceAfterAPatroniOperation() throws InterruptedException {
     ClusterSupervisor supervisor =
-        fixture.supervisor(
-            new SupervisorContext(
-                fixture,
-                fixture.repository,
-                fixture.repository,
-                fixture.servers,
-                fixture,
-                fixture.emitter(),
-                fixture,
-                StepTimeouts.DEFAULT,
-                new UnconfiguredPatroni(),
-                Poolers.NONE,
-                HookRunner.NONE,
-                SlotHandover.Factory.NONE,
-                Optional.empty(),
-                SupervisorContext.ErrorListener.NONE));
+        fixture.supervisor(fixture.supervisorContext(fixture, fixture, new UnconfiguredPatroni()));
     supervisor.submit(fixture.operation(PendingOperation.Kind.SWITCHOVER, "beta", "maintenance"));
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
@@ -127,7 +108,7 @@ class ClusterSupervisorYieldingTest {
         DecisionOutcome requestedOutcome,
         ManagerStatus status,
         @Nullable Node target) {
-      throw new AssertionError("there is nobody to switch over to");
+      throw new AssertionError("there is no switchover target");
     }
   }
 }

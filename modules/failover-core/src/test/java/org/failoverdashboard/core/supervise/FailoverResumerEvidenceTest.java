@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.plan.FailoverClaim;
@@ -12,7 +11,6 @@ import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +33,7 @@ class FailoverResumerEvidenceTest {
               fixture.testCluster.cluster().id(), fixture.supervisorContext(), snapshotFactory));
 
   FailoverResumerEvidenceTest() {
-    setPromotingNode("beta");
+    fixture.recordProgress("beta", false);
     fixture.servers.downNodes.clear();
     fixture.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
   }
@@ -46,16 +44,13 @@ class FailoverResumerEvidenceTest {
       @Nullable String candidate, String requestedNode, boolean expectedToYield)
       throws InterruptedException {
     fixture.testCluster.refusesPastSilenceLimit("beta");
-    setPromotingNode(candidate);
+    fixture.recordProgress(candidate, false);
 
-    assertThat(
-            failoverResumer.yieldToAdoption(
-                fixture.claim(), nodeId(requestedNode), fixture.observed()))
-        .isEqualTo(expectedToYield);
+    assertThat(yieldsToAdoptionOf(requestedNode)).isEqualTo(expectedToYield);
 
     assertThat(fixture.repository.log.contains("abandoned")).isEqualTo(expectedToYield);
     assertThat(failoverResumer.offer(fixture.claim()))
-        .as("still to be carried on")
+        .as("still to be resumed")
         .isEqualTo(!expectedToYield);
   }
 
@@ -64,13 +59,9 @@ class FailoverResumerEvidenceTest {
     fixture.testCluster.refusesFor("beta", Duration.ofMillis(500));
 
     fixture.nanos = TestCluster.NOW - 1;
-    assertThat(
-            failoverResumer.yieldToAdoption(fixture.claim(), nodeId("alpha"), fixture.observed()))
-        .isFalse();
+    assertThat(yieldsToAdoptionOf("alpha")).isFalse();
     fixture.nanos = TestCluster.NOW;
-    assertThat(
-            failoverResumer.yieldToAdoption(fixture.claim(), nodeId("alpha"), fixture.observed()))
-        .isTrue();
+    assertThat(yieldsToAdoptionOf("alpha")).isTrue();
   }
 
   @Test
@@ -78,9 +69,7 @@ class FailoverResumerEvidenceTest {
     fixture.testCluster.refusesPastSilenceLimit("beta");
     fixture.repository.failingCalls.add("progress");
 
-    assertThat(
-            failoverResumer.yieldToAdoption(fixture.claim(), nodeId("alpha"), fixture.observed()))
-        .isFalse();
+    assertThat(yieldsToAdoptionOf("alpha")).isFalse();
 
     assertThat(fixture.repository.log).isEmpty();
   }
@@ -100,7 +89,8 @@ class FailoverResumerEvidenceTest {
   void onlyASwitchoverPromotesBeforeAllNodesAreProbed(boolean planned) throws InterruptedException {
     fixture.testCluster = new TestCluster().readOnly("alpha", 1000, 1).detached("beta", 1000);
 
-    assertThat(resume(planned ? switchoverClaim() : fixture.claim())).isEqualTo(planned);
+    assertThat(resume(planned ? fixture.switchoverClaim("beta") : fixture.claim()))
+        .isEqualTo(planned);
 
     assertThat(fixture.servers.log.contains("promote beta")).isEqualTo(planned);
   }
@@ -149,8 +139,7 @@ class FailoverResumerEvidenceTest {
       throws InterruptedException {
     fixture.testCluster =
         responds ? TestCluster.deadPrimary().readOnly("alpha", 1000, 1) : TestCluster.deadPrimary();
-    fixture.repository.progress =
-        new FailoverProgress(nodeId("beta"), true, fixture.repository.progress.upstreams());
+    fixture.recordProgress("beta", true);
 
     resume(fixture.claim());
 
@@ -202,7 +191,7 @@ class FailoverResumerEvidenceTest {
         .writes("gamma", 1100, 2)
         .streams("beta", 1100, 2, "gamma");
 
-    assertThat(resume(switchoverClaim())).as("no witness is to be asked").isTrue();
+    assertThat(resume(fixture.switchoverClaim("beta"))).as("no witness is to be asked").isTrue();
 
     assertThat(fixture.events.getLast().payload()).containsEntry("rule", "promoted-by-hand");
   }
@@ -225,7 +214,7 @@ class FailoverResumerEvidenceTest {
   void connectionRefusalConfirmsThatUnresponsivePrimaryIsDead() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary("").maxLossBytes(10_000).primaryMayBeAlive();
     fixture.servers.downNodes.add("alpha");
-    setPromotingNode(null);
+    fixture.recordProgress(null, false);
 
     resume(fixture.claim());
 
@@ -236,7 +225,7 @@ class FailoverResumerEvidenceTest {
   void failoverCompletedWithoutWitnessesStartsNoBackoff() throws InterruptedException {
     fixture.testCluster.detached("gamma", 1000).refusesPastSilenceLimit("alpha");
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
-    setPromotingNode(null);
+    fixture.recordProgress(null, false);
 
     resume(fixture.claim());
 
@@ -248,26 +237,7 @@ class FailoverResumerEvidenceTest {
     return failoverResumer.resume(claim, fixture.observed());
   }
 
-  private void setPromotingNode(@Nullable String nodeName) {
-    fixture.repository.progress =
-        new FailoverProgress(
-            nodeName == null ? null : nodeId(nodeName),
-            false,
-            Map.of(nodeId("beta"), "host=alpha", nodeId("gamma"), "host=alpha"));
-  }
-
-  private FailoverClaim switchoverClaim() {
-    FailoverClaim claim = fixture.claim();
-    return new FailoverClaim(
-        claim.id(),
-        claim.incident(),
-        claim.term(),
-        claim.electorate(),
-        claim.token(),
-        nodeId("beta"));
-  }
-
-  private NodeId nodeId(String node) {
-    return fixture.testCluster.node(node).id();
+  private boolean yieldsToAdoptionOf(String node) throws InterruptedException {
+    return failoverResumer.yieldToAdoption(fixture.claim(), fixture.id(node), fixture.observed());
   }
 }

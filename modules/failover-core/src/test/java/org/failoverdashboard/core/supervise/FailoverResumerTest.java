@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
@@ -35,7 +34,7 @@ class FailoverResumerTest {
   private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.deadPrimary());
 
   FailoverResumerTest() {
-    fixture.repository.progress = progressAfterDetach();
+    fixture.recordProgress(null, false);
   }
 
   @ParameterizedTest
@@ -53,7 +52,7 @@ class FailoverResumerTest {
   void abandonsFailoverWhenPrimaryIsReachable(Kind kind) throws InterruptedException {
     fixture.forcedDiagnosis = kind;
 
-    assertThat(resume(fixture.claim())).isEqualTo(NextEvaluation.WHEN_WOKEN);
+    assertThat(fixture.resume(fixture.claim())).isEqualTo(NextEvaluation.WHEN_WOKEN);
 
     assertThat(fixture.repository.log).contains("abandoned");
     assertThat(fixture.events.getLast().payload()).containsEntry("rule", "primary-back");
@@ -76,7 +75,7 @@ class FailoverResumerTest {
     fixture.testCluster.failoverRequested("not-proved");
     fixture.forcedDiagnosis = kind;
 
-    resume(fixture.claim());
+    fixture.resume(fixture.claim());
 
     assertThat(fixture.repository.log.contains("completed")).isEqualTo(completed);
   }
@@ -84,7 +83,7 @@ class FailoverResumerTest {
   /** Whoever led before saw the outage begin; a clock of its own would make it too short. */
   @Test
   void eventsOmitDurationsAfterLeaderChange() throws InterruptedException {
-    resume(fixture.claim());
+    fixture.resume(fixture.claim());
 
     assertThat(fixture.eventTypes()).contains("incident.writable", "incident.streaming_again");
     assertThat(fixture.events)
@@ -96,19 +95,13 @@ class FailoverResumerTest {
   @Test
   void eventOmitsDataLossWhenOnlyFinishingPromotion() throws InterruptedException {
     fixture.testCluster.detached("beta", 1000);
-    fixture.repository.progress =
-        new FailoverProgress(
-            fixture.testCluster.node("beta").id(), false, progressAfterDetach().upstreams());
+    fixture.recordProgress("beta", false);
 
-    resume(fixture.claim());
+    fixture.resume(fixture.claim());
 
-    assertThat(fixture.events)
-        .filteredOn(event -> event.type().equals("incident.promoted"))
-        .singleElement()
-        .satisfies(event ->
-            assertThat(event.payload())
-                .containsEntry("node", "beta")
-                .doesNotContainKeys("loss", "loss_bytes"));
+    assertThat(fixture.singleEvent("incident.promoted").payload())
+        .containsEntry("node", "beta")
+        .doesNotContainKeys("loss", "loss_bytes");
   }
 
   @Test
@@ -116,7 +109,7 @@ class FailoverResumerTest {
     fixture.testCluster.onWritesStalled(FailureResponse.FAIL_OVER);
     fixture.forcedDiagnosis = Kind.WRITES_STALLED;
 
-    resume(fixture.claim());
+    fixture.resume(fixture.claim());
 
     assertThat(fixture.repository.log).contains("completed");
   }
@@ -193,7 +186,7 @@ class FailoverResumerTest {
         TestCluster.healthy().refuses("alpha").detached("beta", 1000).detached("gamma", 1000);
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
 
-    assertThat(resume(fixture.claim())).isEqualTo(NextEvaluation.WHEN_WOKEN);
+    assertThat(fixture.resume(fixture.claim())).isEqualTo(NextEvaluation.WHEN_WOKEN);
 
     assertThat(fixture.repository.log).contains("completed");
   }
@@ -207,7 +200,7 @@ class FailoverResumerTest {
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
     fixture.repository.progress = FailoverProgress.NONE;
 
-    assertThat(resume(planned ? switchoverClaim() : fixture.claim()))
+    assertThat(fixture.resume(planned ? fixture.switchoverClaim("gamma") : fixture.claim()))
         .isEqualTo(NextEvaluation.WHEN_WOKEN);
 
     assertThat(fixture.repository.log).contains("abandoned");
@@ -223,7 +216,7 @@ class FailoverResumerTest {
             .receivesNothing("gamma", 1000);
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
 
-    assertThat(resume(fixture.claim())).isEqualTo(NextEvaluation.AT_ONCE);
+    assertThat(fixture.resume(fixture.claim())).isEqualTo(NextEvaluation.AT_ONCE);
 
     assertThat(fixture.servers.log).isEmpty();
   }
@@ -233,7 +226,7 @@ class FailoverResumerTest {
     fixture.testCluster = TestCluster.healthy().refuses("alpha").refuses("beta").refuses("gamma");
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
 
-    assertThat(resume(fixture.claim())).isEqualTo(NextEvaluation.AT_ONCE);
+    assertThat(fixture.resume(fixture.claim())).isEqualTo(NextEvaluation.AT_ONCE);
   }
 
   @Test
@@ -244,8 +237,7 @@ class FailoverResumerTest {
             .detached("beta", 1000)
             .detached("gamma", 1000);
     ClusterSupervisor supervisor = fixture.supervisor();
-    long failedNanos =
-        fixture.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
+    long failedNanos = fixture.primaryFailedNanos();
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
     supervisor.resume(fixture.claim());
 
@@ -287,7 +279,8 @@ class FailoverResumerTest {
 
   @Test
   void switchoverBecomesAFailoverWhenThePrimaryDies() throws InterruptedException {
-    assertThat(resume(switchoverClaim())).isEqualTo(NextEvaluation.WHEN_WOKEN);
+    assertThat(fixture.resume(fixture.switchoverClaim("gamma")))
+        .isEqualTo(NextEvaluation.WHEN_WOKEN);
 
     assertThat(fixture.servers.log).contains("promote beta");
     assertThat(fixture.repository.log).contains("completed");
@@ -307,7 +300,8 @@ class FailoverResumerTest {
     fixture.forcedDiagnosis = kind;
     fixture.servers.downNodes.clear();
 
-    assertThat(resume(switchoverClaim())).isEqualTo(NextEvaluation.WHEN_WOKEN);
+    assertThat(fixture.resume(fixture.switchoverClaim("gamma")))
+        .isEqualTo(NextEvaluation.WHEN_WOKEN);
 
     assertThat(fixture.servers.log).contains("release alpha").doesNotContain("promote gamma");
     assertThat(fixture.repository.log).contains("abandoned");
@@ -318,7 +312,7 @@ class FailoverResumerTest {
   void switchoverWaitsWhileThePrimaryIsSuspected(Kind kind) throws InterruptedException {
     fixture.forcedDiagnosis = kind;
     ClusterSupervisor supervisor = fixture.supervisor();
-    FailoverClaim claim = switchoverClaim();
+    FailoverClaim claim = fixture.switchoverClaim("gamma");
     supervisor.resume(claim);
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
@@ -336,10 +330,9 @@ class FailoverResumerTest {
   void doesNotRestoreWritesAfterAManualPromotion(boolean switchover) throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().readOnly("alpha", 1000, 1).writes("beta", 1100, 2);
     fixture.servers.downNodes.clear();
-    fixture.repository.progress =
-        new FailoverProgress(null, true, progressAfterDetach().upstreams());
+    fixture.recordProgress(null, true);
 
-    assertThat(resume(switchover ? switchoverClaim() : fixture.claim()))
+    assertThat(fixture.resume(switchover ? fixture.switchoverClaim("gamma") : fixture.claim()))
         .isEqualTo(NextEvaluation.WHEN_WOKEN);
 
     assertThat(fixture.servers.log).containsExactlyInAnyOrder("restore beta", "restore gamma");
@@ -353,10 +346,9 @@ class FailoverResumerTest {
     fixture.testCluster =
         TestCluster.healthy().refuses("alpha").writes("beta", 1100, 2).withPrimary("beta");
     fixture.servers.downNodes.clear();
-    fixture.repository.progress =
-        new FailoverProgress(null, true, progressAfterDetach().upstreams());
+    fixture.recordProgress(null, true);
 
-    resume(claim);
+    fixture.resume(claim);
 
     assertThat(fixture.repository.log).contains("completed");
     assertThat(fixture.servers.log).noneMatch(entry -> entry.matches("(restore|unfence|cut) .*"));
@@ -365,7 +357,7 @@ class FailoverResumerTest {
   /** Nothing can be published in its term any more. */
   @Test
   void endsFailoverOfEarlierTermWithoutChangingServers() throws InterruptedException {
-    resume(withTerm(fixture.testCluster.cluster().term() - 1, fixture.claim()));
+    fixture.resume(withTerm(fixture.testCluster.cluster().term() - 1, fixture.claim()));
 
     assertThat(fixture.repository.log).contains("abandoned");
     assertThat(fixture.servers.log).isEmpty();
@@ -385,11 +377,9 @@ class FailoverResumerTest {
     if (writable) {
       fixture.testCluster.writes("gamma", 1100, 2);
     }
-    fixture.repository.progress =
-        new FailoverProgress(
-            fixture.testCluster.node("gamma").id(), true, progressAfterDetach().upstreams());
+    fixture.recordProgress("gamma", true);
 
-    resume(fixture.claim());
+    fixture.resume(fixture.claim());
 
     assertThat(fixture.repository.log.contains("abandoned")).isEqualTo(!writable);
   }
@@ -402,16 +392,12 @@ class FailoverResumerTest {
 
     resumePromotionOf("beta");
     assertThat(fixture.servers.log)
-        .as("beta may have been told to leave recovery")
+        .as("beta may have received the promotion request")
         .containsExactlyInAnyOrder("fence in recovery beta", "restore beta", "restore gamma");
     assertThat(fixture.repository.log).doesNotContain("abandoned");
 
     fixture.testCluster =
-        new TestCluster()
-            .standbyNames(FencingStandbyNames.encode("", 7))
-            .writes("alpha", 1000)
-            .streams("beta", 1000)
-            .streams("gamma", 1000);
+        new TestCluster().standbyNames(FencingStandbyNames.encode("", 7)).allStream();
     fixture.servers.log.clear();
     resumePromotionOf("beta");
 
@@ -461,7 +447,7 @@ class FailoverResumerTest {
     assertThat(fixture.servers.log).isEmpty();
 
     fixture.nanos = TestCluster.NOW + Duration.ofSeconds(5).toNanos();
-    resume(fixture.claim());
+    fixture.resume(fixture.claim());
     assertThat(fixture.servers.log).contains("promote beta");
   }
 
@@ -477,9 +463,7 @@ class FailoverResumerTest {
     if (primaryFailure != null) {
       fixture.testCluster.fails("alpha", primaryFailure);
     }
-    fixture.repository.progress =
-        new FailoverProgress(
-            fixture.testCluster.node("beta").id(), false, progressAfterDetach().upstreams(), true);
+    fixture.recordProgress("beta", false, true);
     ClusterSupervisor supervisor = fixture.supervisor();
     fixture.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
     supervisor.resume(fixture.claim());
@@ -500,11 +484,9 @@ class FailoverResumerTest {
                 .standbyNames(FencingStandbyNames.encode("", 7))
                 .readOnly("beta", 1000, 2);
     fixture.testCluster.fails("alpha", FailureKind.TIMED_OUT);
-    fixture.repository.progress =
-        new FailoverProgress(
-            fixture.testCluster.node("beta").id(), false, progressAfterDetach().upstreams(), true);
+    fixture.recordProgress("beta", false, true);
 
-    resume(fixture.claim());
+    fixture.resume(fixture.claim());
 
     assertThat(fixture.servers.log).doesNotContain("promote beta", "fence alpha");
     assertThat(fixture.repository.log).contains("abandoned");
@@ -585,7 +567,7 @@ class FailoverResumerTest {
             .streams("gamma", 1100, 2, "beta");
     fixture.servers.downNodes.clear();
 
-    resumePromotionOf("gamma", switchoverClaim());
+    resumePromotionOf("gamma", fixture.switchoverClaim("gamma"));
 
     assertThat(fixture.servers.log).isEmpty();
     assertThat(fixture.repository.log).contains("abandoned");
@@ -619,9 +601,7 @@ class FailoverResumerTest {
   }
 
   private void resumePromotionOf(String node, FailoverClaim claim) throws InterruptedException {
-    fixture.repository.progress =
-        new FailoverProgress(
-            fixture.testCluster.node(node).id(), false, progressAfterDetach().upstreams());
+    fixture.recordProgress(node, false);
     ClusterSupervisor supervisor = fixture.supervisor();
     fixture.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
     supervisor.resume(claim);
@@ -634,7 +614,7 @@ class FailoverResumerTest {
     fixture.testCluster = TestCluster.healthy().refuses("alpha").writes("beta", 1100, 2);
     fixture.servers.downNodes.add("gamma");
 
-    assertThat(resume(fixture.claim())).isEqualTo(NextEvaluation.WHEN_WOKEN);
+    assertThat(fixture.resume(fixture.claim())).isEqualTo(NextEvaluation.WHEN_WOKEN);
 
     assertThat(fixture.repository.log).contains("abandoned");
   }
@@ -650,7 +630,7 @@ class FailoverResumerTest {
             .refuses("alpha");
     fixture.forcedDiagnosis = Kind.PRIMARY_DEAD;
 
-    resume(fixture.claim());
+    fixture.resume(fixture.claim());
 
     assertThat(fixture.repository.log).doesNotContain("abandoned");
   }
@@ -670,7 +650,7 @@ class FailoverResumerTest {
     }
 
     assertThat(fixture.registeredUpstreams)
-        .as("told once")
+        .as("registered once")
         .hasSize(2)
         .allMatch(it -> it.contains("alpha"));
   }
@@ -682,11 +662,11 @@ class FailoverResumerTest {
         new TestCluster().readOnly("alpha", 1000, 1).receivesNothing("gamma", 1000);
     fixture.servers.downNodes.clear();
 
-    assertThat(resume(switchoverClaim())).isEqualTo(NextEvaluation.AT_ONCE);
+    assertThat(fixture.resume(fixture.switchoverClaim("gamma"))).isEqualTo(NextEvaluation.AT_ONCE);
     assertThat(fixture.servers.log).isEmpty();
 
     fixture.testCluster.refuses("beta");
-    resume(switchoverClaim());
+    fixture.resume(fixture.switchoverClaim("gamma"));
     assertThat(fixture.servers.log).contains("release alpha");
   }
 
@@ -700,14 +680,7 @@ class FailoverResumerTest {
             ? fixture.testCluster.readOnly("alpha", 1000, 1)
             : fixture.testCluster.detached("gamma", 1000);
     fixture.servers.downNodes.clear();
-    fixture.repository.progress =
-        new FailoverProgress(
-            fixture.testCluster.node("gamma").id(), false, progressAfterDetach().upstreams());
-    ClusterSupervisor supervisor = fixture.supervisor();
-    fixture.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
-    supervisor.resume(switchoverClaim());
-
-    supervisor.evaluate();
+    resumePromotionOf("gamma", fixture.switchoverClaim("gamma"));
 
     assertThat(fixture.probes).contains(List.of("alpha", "gamma"));
     assertThat(fixture.servers.log).contains("release alpha").doesNotContain("promote gamma");
@@ -723,14 +696,7 @@ class FailoverResumerTest {
     fixture.testCluster = TestCluster.healthy().refuses("gamma");
     fixture.servers.downNodes.clear();
     fixture.servers.downNodes.add("gamma");
-    fixture.repository.progress =
-        new FailoverProgress(
-            fixture.testCluster.node("gamma").id(), false, progressAfterDetach().upstreams());
-    ClusterSupervisor supervisor = fixture.supervisor();
-    fixture.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
-    supervisor.resume(switchoverClaim());
-
-    supervisor.evaluate();
+    resumePromotionOf("gamma", fixture.switchoverClaim("gamma"));
 
     assertThat(fixture.servers.log).contains("restore beta").doesNotContain("fence alpha");
   }
@@ -740,11 +706,9 @@ class FailoverResumerTest {
   void staleProbesDoNotRollBackAPromotion() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy();
     fixture.servers.downNodes.clear();
-    fixture.repository.progress =
-        new FailoverProgress(
-            fixture.testCluster.node("gamma").id(), false, progressAfterDetach().upstreams());
+    fixture.recordProgress("gamma", false);
 
-    resume(switchoverClaim());
+    fixture.resume(fixture.switchoverClaim("gamma"));
 
     assertThat(fixture.servers.log).contains("promote gamma").doesNotContain("release alpha");
   }
@@ -756,7 +720,8 @@ class FailoverResumerTest {
         TestCluster.healthy().refuses("alpha").detached("beta", 1000).detached("gamma", 1000);
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
 
-    assertThat(resume(switchoverClaim())).isEqualTo(NextEvaluation.WHEN_WOKEN);
+    assertThat(fixture.resume(fixture.switchoverClaim("gamma")))
+        .isEqualTo(NextEvaluation.WHEN_WOKEN);
 
     assertThat(fixture.servers.log).containsExactlyInAnyOrder("restore beta", "restore gamma");
     assertThat(fixture.repository.log).contains("abandoned");
@@ -766,9 +731,7 @@ class FailoverResumerTest {
   @Test
   void refusedAdoptionDoesNotEndTheFailover() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().refuses("alpha").refusesPastSilenceLimit("gamma");
-    fixture.repository.progress =
-        new FailoverProgress(
-            fixture.testCluster.node("gamma").id(), true, progressAfterDetach().upstreams());
+    fixture.recordProgress("gamma", true);
     ClusterSupervisor supervisor = fixture.supervisor();
     supervisor.resume(fixture.claim());
     supervisor.submit(adoptionRequest("beta"));
@@ -785,7 +748,7 @@ class FailoverResumerTest {
         PendingOperation.Kind.ADOPT,
         fixture.testCluster.node(node).id(),
         Set.of(),
-        Actor.person("admin"),
+        Actor.user("admin"),
         "gamma burnt down");
   }
 
@@ -799,12 +762,10 @@ class FailoverResumerTest {
             .refusesPastSilenceLimit("gamma");
     fixture.servers.downNodes.clear();
     fixture.servers.downNodes.add("gamma");
-    fixture.repository.progress =
-        new FailoverProgress(
-            fixture.testCluster.node("gamma").id(), true, progressAfterDetach().upstreams());
+    fixture.recordProgress("gamma", true);
     ClusterSupervisor supervisor = fixture.supervisor();
     PendingOperation adoption = adoptionRequest("alpha");
-    supervisor.resume(switchoverClaim());
+    supervisor.resume(fixture.switchoverClaim("gamma"));
     supervisor.submit(adoption);
 
     supervisor.evaluate();
@@ -835,33 +796,5 @@ class FailoverResumerTest {
     supervisor.evaluate();
 
     assertThat(fixture.repository.log).contains(expectedEnd);
-  }
-
-  private NextEvaluation resume(FailoverClaim claim) throws InterruptedException {
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.resume(claim);
-    return supervisor.evaluate();
-  }
-
-  private FailoverClaim switchoverClaim() {
-    FailoverClaim firstClaim = fixture.claim();
-    return new FailoverClaim(
-        firstClaim.id(),
-        firstClaim.incident(),
-        firstClaim.term(),
-        firstClaim.electorate(),
-        firstClaim.token(),
-        fixture.testCluster.node("gamma").id());
-  }
-
-  private FailoverProgress progressAfterDetach() {
-    return new FailoverProgress(
-        null,
-        false,
-        Map.of(
-            fixture.testCluster.node("beta").id(),
-            "host=alpha",
-            fixture.testCluster.node("gamma").id(),
-            "host=alpha"));
   }
 }

@@ -111,13 +111,13 @@ class FailoverRunTest {
 
   @Test
   void suspendedFailoverIsRecordedAndResumable() throws InterruptedException {
-    fixture.repository.failingCalls.add("intend [CUT]");
+    fixture.repository.failingCalls.add("intend [DETACH]");
 
     supervisor.evaluate();
 
     DomainEvent blockedEvent = fixture.events.getLast();
     assertThat(blockedEvent.payload()).containsEntry("rule", "suspended");
-    assertThat(isFailoverRunning()).as("until it is carried on").isTrue();
+    assertThat(isFailoverRunning()).as("until it is resumed").isTrue();
     fixture.repository.failingCalls.clear();
     assertThat(supervisor.resume(Objects.requireNonNull(fixture.repository.lastClaim))).isTrue();
     supervisor.evaluate();
@@ -139,7 +139,7 @@ class FailoverRunTest {
 
   @Test
   void completedFailoverResetsTheBackoff() throws InterruptedException {
-    fixture.repository.failingCalls.add("intend [CUT]");
+    fixture.repository.failingCalls.add("intend [DETACH]");
     supervisor.evaluate();
     fixture.repository.failingCalls.clear();
     fixture.advance(Duration.ofSeconds(1));
@@ -234,7 +234,7 @@ class FailoverRunTest {
     supervisor.evaluate();
 
     DomainEvent requestEvent = firstEvent("incident.ordered");
-    assertThat(requestEvent.actor()).isEqualTo(Actor.person("admin"));
+    assertThat(requestEvent.actor()).isEqualTo(Actor.user("admin"));
     assertThat(requestEvent.stream()).isEqualTo("cluster:orders");
     assertThat(requestEvent.payload())
         .containsEntry("kind", "SWITCHOVER")
@@ -253,7 +253,7 @@ class FailoverRunTest {
   @Test
   void suspendedSwitchoverIsRecordedAndResumable() throws InterruptedException {
     requestSwitchover();
-    fixture.repository.failingCalls.add("intend [QUIESCE, CUT, RELEASE]");
+    fixture.repository.failingCalls.add("intend [QUIESCE, DETACH, RELEASE]");
 
     supervisor.evaluate();
 

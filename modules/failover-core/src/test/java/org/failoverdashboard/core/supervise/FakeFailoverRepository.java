@@ -292,7 +292,7 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   @Override
   public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
       throws FailoverLogException {
-    recordCall("intend [CUT]", claim.token());
+    recordCall("intend [DETACH]", claim.token());
   }
 
   @Override

@@ -126,14 +126,7 @@ class MonitorOnlyTest implements PreflightChecks {
 
   @Test
   void repointsOnlyOnceOwnershipIsKnown() throws InterruptedException {
-    fixture.testCluster =
-        TestCluster.healthy()
-            .withPrimary("beta")
-            .writes("beta", 2000, 2)
-            .withHistory("beta", 2, "1\t0/3E8\t")
-            .refuses("alpha")
-            .withHistory("gamma", 1, "")
-            .receivesNothing("gamma", 900);
+    fixture.testCluster = TestCluster.failedOver().receivesNothing("gamma", 900);
     fixture.servers.upstreams.put("gamma", "host=elsewhere");
     recentReadiness = Readiness.UNCHECKED;
     ClusterSupervisor supervisor = supervisor();
@@ -176,11 +169,7 @@ class MonitorOnlyTest implements PreflightChecks {
 
   @Test
   void doesNotReattachStandbys() throws InterruptedException {
-    fixture.testCluster =
-        TestCluster.healthy()
-            .refusesPastSilenceLimit("alpha")
-            .detached("beta", 1000)
-            .detached("gamma", 1000);
+    fixture.testCluster = TestCluster.leftDetached().detached("gamma", 1000);
 
     supervisor().evaluate();
 
@@ -254,16 +243,7 @@ class MonitorOnlyTest implements PreflightChecks {
     RejoinAction rejoinAction = (request, _) -> startedRejoins.add(request.node().name());
     recentReadiness = monitorOnlyReadiness();
     RejoinCoordinator rejoinCoordinator =
-        new RejoinCoordinator(
-            fixture.repository,
-            fixture,
-            fixture.repository,
-            fixture.snapshotFactory(),
-            this,
-            Optional.of(rejoinAction),
-            4,
-            fixture.emitter(),
-            fixture);
+        fixture.rejoinCoordinator(fixture.snapshotFactory(), this, Optional.of(rejoinAction), 4);
 
     rejoinCoordinator.reconcile();
     fixture.advance(Duration.ofMinutes(1));

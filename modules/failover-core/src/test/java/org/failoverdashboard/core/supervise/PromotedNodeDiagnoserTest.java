@@ -24,19 +24,19 @@ class PromotedNodeDiagnoserTest {
             TestCluster.deadPrimary().refuses("beta").streams("gamma", 1000, 1, "alpha"),
             Kind.PRIMARY_DEAD),
         Arguments.of(
-            "it refuses, and somebody streams from it",
+            "it refuses, and a standby streams from it",
             TestCluster.deadPrimary().refuses("beta").streams("gamma", 1000, 1, "beta"),
             Kind.PRIMARY_SUSPECTED),
         Arguments.of(
-            "it refuses, and somebody streams who does not say from whom",
+            "it refuses, and a standby streams from an unknown upstream",
             TestCluster.deadPrimary().refuses("beta").streams("gamma", 1000, 1, null),
             Kind.PRIMARY_SUSPECTED),
         Arguments.of(
-            "it refuses, and nobody was asked since",
+            "it refuses, and no other node was probed since",
             TestCluster.deadPrimary().refuses("beta"),
             Kind.PRIMARY_SUSPECTED),
         Arguments.of(
-            "nobody answers: this observer may be cut off",
+            "no node responds: this instance may be isolated",
             TestCluster.deadPrimary().refuses("beta").refuses("gamma"),
             Kind.PRIMARY_SUSPECTED),
         Arguments.of(

@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.supervise;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.TestCluster.failedOver;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.plan.ParallelExecutor;
-import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -25,15 +26,6 @@ class StandbyRepointerTest {
   private final SnapshotFactory snapshotFactory = fixture.snapshotFactory();
   private final StandbyRepointer standbyRepointer =
       new StandbyRepointer(fixture.supervisorContext(), snapshotFactory);
-
-  private static TestCluster failedOver() {
-    return TestCluster.healthy()
-        .withPrimary("beta")
-        .writes("beta", 2000, 2)
-        .withHistory("beta", 2, "1\t0/3E8\t")
-        .refuses("alpha")
-        .withHistory("gamma", 1, "");
-  }
 
   @Test
   void repointsADisconnectedStandby() {
@@ -49,8 +41,7 @@ class StandbyRepointerTest {
   @Test
   void waitsBrieflyBeforeRepointing() {
     assertThat(reconcile()).isTrue();
-    fixture.advance(Duration.ofMillis(300).minusNanos(1));
-    reconcile();
+    reconcileAfter(Duration.ofMillis(300).minusNanos(1));
     assertThat(fixture.servers.log).isEmpty();
 
     fixture.testCluster = failedOver().streams("gamma", 2000, 2, "beta");
@@ -68,8 +59,7 @@ class StandbyRepointerTest {
     reconcileAfterDelay();
     assertThat(fixture.servers.log).isEmpty();
 
-    fixture.advance(Duration.ofSeconds(5));
-    reconcile();
+    reconcileAfter(Duration.ofSeconds(5));
     assertThat(fixture.servers.log).containsExactly("follow gamma");
   }
 
@@ -131,8 +121,7 @@ class StandbyRepointerTest {
     fixture.servers.upstreams.put("gamma", "host=alpha,beta,gamma");
 
     reconcileAfterDelay();
-    fixture.advance(Duration.ofSeconds(5));
-    reconcile();
+    reconcileAfter(Duration.ofSeconds(5));
 
     assertThat(fixture.servers.log).isEmpty();
     assertThat(fixture.eventTypes()).containsExactly("node.rejoin_needed");
@@ -145,8 +134,7 @@ class StandbyRepointerTest {
     fixture.testCluster = failedOver().receivesNothing("gamma", 900, 3);
 
     reconcileAfterDelay();
-    fixture.advance(Duration.ofHours(1));
-    reconcile();
+    reconcileAfter(Duration.ofHours(1));
 
     assertThat(fixture.servers.log).isEmpty();
     assertThat(fixture.eventTypes()).containsExactly("node.rejoin_needed");
@@ -163,8 +151,7 @@ class StandbyRepointerTest {
     assertThat(fixture.servers.log).isEmpty();
     assertThat(fixture.repository.log).isEmpty();
 
-    fixture.advance(Duration.ofSeconds(5));
-    reconcile();
+    reconcileAfter(Duration.ofSeconds(5));
     assertThat(fixture.servers.log).containsExactly("follow gamma");
   }
 
@@ -175,8 +162,7 @@ class StandbyRepointerTest {
         failedOver().streams("alpha", 2000, 2, "beta").receivesNothing("gamma", 2000, 2);
 
     reconcileAfterDelay();
-    fixture.advance(Duration.ofHours(1));
-    reconcile();
+    reconcileAfter(Duration.ofHours(1));
 
     assertThat(fixture.servers.log).isEmpty();
     assertThat(fixture.repository.log).isEmpty();
@@ -206,8 +192,7 @@ class StandbyRepointerTest {
     reconcileAfterDelay();
     fixture.servers.failingCalls.clear();
 
-    fixture.advance(Duration.ofSeconds(5));
-    reconcile();
+    reconcileAfter(Duration.ofSeconds(5));
 
     assertThat(fixture.servers.log).containsExactly("follow gamma");
   }
@@ -216,12 +201,10 @@ class StandbyRepointerTest {
   void checksAnIntentionalCascadeOncePerTerm() {
     fixture.testCluster = cascadingCluster();
     assertThat(reconcile()).isTrue();
-    fixture.advance(Duration.ofSeconds(2));
-    reconcile();
+    reconcileAfter(Duration.ofSeconds(2));
 
     assertThat(reconcile()).isFalse();
-    fixture.advance(Duration.ofHours(1));
-    reconcile();
+    reconcileAfter(Duration.ofHours(1));
 
     assertThat(fixture.repository.queriedNodes)
         .containsOnlyOnce(fixture.testCluster.node("gamma").id());
@@ -294,8 +277,7 @@ class StandbyRepointerTest {
     fixture.servers.failingCalls.add("follow gamma");
     reconcileAfterDelay();
     for (int seconds : new int[] {5, 10, 20}) {
-      fixture.advance(Duration.ofSeconds(seconds));
-      reconcile();
+      reconcileAfter(Duration.ofSeconds(seconds));
     }
 
     assertThat(fixture.repository.log).hasSize(4);
@@ -310,8 +292,7 @@ class StandbyRepointerTest {
     fixture.servers.failingCalls.add("follow gamma");
     reconcileAfterDelay();
 
-    fixture.advance(Duration.ofSeconds(5).minusNanos(1));
-    reconcile();
+    reconcileAfter(Duration.ofSeconds(5).minusNanos(1));
 
     assertThat(fixture.repository.log).hasSize(1);
   }
@@ -356,15 +337,7 @@ class StandbyRepointerTest {
     Unending blockingExecutor = new Unending();
     StandbyRepointer slowRepointer =
         new StandbyRepointer(
-            new SupervisorContext(
-                fixture,
-                fixture.repository,
-                fixture.repository,
-                fixture.servers,
-                blockingExecutor,
-                fixture.emitter(),
-                fixture,
-                StepTimeouts.DEFAULT),
+            fixture.supervisorContext(blockingExecutor, fixture, ManagerClient.NONE),
             snapshotFactory);
     for (int hours = 0; hours < 3; hours++) {
       slowRepointer.reconcile(fixture.testCluster.observations(), fixture.repository.ownToken);
@@ -416,10 +389,14 @@ class StandbyRepointerTest {
     assertThat(standbyRepointer.reattach(observations, fixture.repository.ownToken)).isTrue();
   }
 
+  private void reconcileAfter(Duration time) {
+    fixture.advance(time);
+    reconcile();
+  }
+
   private void reconcileAfterDelay() {
     reconcile();
-    fixture.advance(Duration.ofSeconds(2));
-    reconcile();
+    reconcileAfter(Duration.ofSeconds(2));
   }
 
   private boolean reconcile() {

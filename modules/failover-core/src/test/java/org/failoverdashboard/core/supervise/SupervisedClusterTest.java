@@ -73,8 +73,7 @@ class SupervisedClusterTest {
   @Test
   void updatesTheBlockingReasonAfterTheSilenceLimit() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary().paused();
-    long failedNanos =
-        fixture.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
+    long failedNanos = fixture.primaryFailedNanos();
     fixture.nanos =
         failedNanos + fixture.testCluster.cluster().policy().silenceLimit().toNanos() - 1;
     supervisor.evaluate();

@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.supervise;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -22,17 +23,21 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.StepTimeouts;
+import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
+import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
+import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -57,7 +62,7 @@ public final class SupervisorFixture
 
         @Override
         public void await() {
-          throw new UnsupportedOperationException("nobody would ring");
+          throw new UnsupportedOperationException("nothing would signal the wait");
         }
       };
 
@@ -161,16 +166,21 @@ public final class SupervisorFixture
   }
 
   public SupervisorContext supervisorContext() {
+    return supervisorContext(this, this, ManagerClient.NONE);
+  }
+
+  public SupervisorContext supervisorContext(
+      ParallelExecutor executor, Time time, ManagerClient managers) {
     return new SupervisorContext(
         this,
         repository,
         repository,
         servers,
-        this,
+        executor,
         emitter,
-        this,
+        time,
         StepTimeouts.DEFAULT,
-        ManagerClient.NONE,
+        managers,
         Poolers.NONE,
         HookRunner.NONE,
         SlotHandover.Factory.NONE,
@@ -183,7 +193,45 @@ public final class SupervisorFixture
         new UUID(0, 7), new UUID(0, 8), 8, testCluster.topology(), repository.ownToken);
   }
 
-  /** By the administrator, who lifts no guard. */
+  public FailoverClaim switchoverClaim(String target) {
+    FailoverClaim it = claim();
+    return new FailoverClaim(it.id(), it.incident(), 8, it.electorate(), it.token(), id(target));
+  }
+
+  /** Records that a failover has detached both standbys from alpha. */
+  public void recordProgress(@Nullable String promoting, boolean fencing, boolean heldBack) {
+    var upstreams = Map.of(id("beta"), "host=alpha", id("gamma"), "host=alpha");
+    NodeId node = promoting == null ? null : id(promoting);
+    repository.progress = new FailoverProgress(node, fencing, upstreams, heldBack);
+  }
+
+  public void recordProgress(@Nullable String promoting, boolean fencing) {
+    recordProgress(promoting, fencing, false);
+  }
+
+  /** Resumes the failover with a new supervisor, and evaluates once. */
+  public NextEvaluation resume(FailoverClaim claim) throws InterruptedException {
+    ClusterSupervisor supervisor = supervisor();
+    supervisor.resume(claim);
+    return supervisor.evaluate();
+  }
+
+  /** Returns a new supervisor after its first evaluation. */
+  public ClusterSupervisor evaluatedSupervisor() throws InterruptedException {
+    ClusterSupervisor supervisor = supervisor();
+    supervisor.evaluate();
+    return supervisor;
+  }
+
+  public long primaryFailedNanos() {
+    return observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
+  }
+
+  public NodeId id(String node) {
+    return testCluster.node(node).id();
+  }
+
+  /** Returns an operation that the administrator requested without overriding any guard. */
   public PendingOperation operation(PendingOperation.Kind kind, String target, String reason) {
     return new PendingOperation(
         new UUID(0, 7),
@@ -191,7 +239,7 @@ public final class SupervisorFixture
         kind,
         testCluster.node(target).id(),
         Set.of(),
-        Actor.person("admin"),
+        Actor.user("admin"),
         reason);
   }
 
@@ -209,7 +257,21 @@ public final class SupervisorFixture
             primary,
             node,
             passedOver,
-            commitsWaiting));
+            commitsWaiting,
+            false,
+            false));
+  }
+
+  public RejoinCoordinator rejoinCoordinator(
+      SnapshotFactory snapshots, PreflightChecks checks, Optional<RejoinAction> action, int limit) {
+    return new RejoinCoordinator(
+        repository, this, repository, snapshots, checks, action, limit, emitter, this);
+  }
+
+  /** Returns the only event of that type. */
+  public DomainEvent singleEvent(String type) {
+    assertThat(eventTypes()).containsOnlyOnce(type);
+    return events.get(eventTypes().indexOf(type));
   }
 
   public List<String> eventTypes() {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -31,10 +32,10 @@ public record Operation(
     Kind kind,
     State state,
     @Nullable String target,
-    List<String> lifts,
+    @JsonProperty("lifts") List<String> lifts,
     String reason,
-    Actor orderedBy,
-    Instant orderedAt,
+    @JsonProperty("ordered_by") Actor orderedBy,
+    @JsonProperty("ordered_at") Instant orderedAt,
     Instant expiresAt,
     @Nullable Instant endedAt,
     @Nullable String rule,
@@ -82,7 +83,8 @@ public record Operation(
    * @param node the node's name
    * @param observer the instance that last executed it
    */
-  public record Step(String step, String node, String observer, Instant intendedAt) {}
+  public record Step(
+      String step, String node, @JsonProperty("observer") String observer, Instant intendedAt) {}
 
   /**
    * A second user's approval.

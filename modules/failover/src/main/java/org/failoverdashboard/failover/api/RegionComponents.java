@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,9 +14,9 @@ import java.util.Optional;
  * @param redis according to {@code FAILOVER_REDIS_REGION}
  */
 public record RegionComponents(
-    List<ObserverThere> observers,
-    int observersElsewhere,
-    int observersUnplaced,
+    @JsonProperty("observers") List<ObserverThere> observers,
+    @JsonProperty("observers_elsewhere") int observersElsewhere,
+    @JsonProperty("observers_unplaced") int observersUnplaced,
     boolean controlDatabase,
     boolean redis) {
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.failoverdashboard.core.api.GuardVeto;
 
@@ -10,7 +11,11 @@ import org.failoverdashboard.core.api.GuardVeto;
  * @param replaced how many of those would fail over automatically and accept writes
  * @param needSomebody the names of the others, and of clusters whose commits would block
  */
-public record RegionLoss(String region, long losing, long replaced, List<String> needSomebody) {
+public record RegionLoss(
+    String region,
+    long losing,
+    long replaced,
+    @JsonProperty("need_somebody") List<String> needSomebody) {
   public RegionLoss {
     needSomebody = List.copyOf(needSomebody);
   }

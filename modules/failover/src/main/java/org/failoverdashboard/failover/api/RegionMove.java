@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -26,10 +27,10 @@ public record RegionMove(
     String place,
     List<String> regions,
     String reason,
-    Actor orderedBy,
-    Instant orderedAt,
+    @JsonProperty("ordered_by") Actor orderedBy,
+    @JsonProperty("ordered_at") Instant orderedAt,
     Progress state,
-    boolean held,
+    @JsonProperty("held") boolean held,
     boolean closed,
     @Nullable Instant endedAt,
     List<Member> clusters) {
@@ -47,7 +48,8 @@ public record RegionMove(
   public enum Progress {
     MOVING,
     /** Paused until a user resumes it. */
-    HELD,
+    @JsonProperty("HELD")
+    PAUSED,
     /** Every cluster is where it was to be. */
     DONE,
     /** It has ended, and a cluster stays where it is. */
@@ -58,9 +60,9 @@ public record RegionMove(
      */
     public static Progress of(boolean ended, boolean paused, List<Member> clusters) {
       if (!ended) {
-        return paused ? HELD : MOVING;
+        return paused ? PAUSED : MOVING;
       }
-      return clusters.stream().anyMatch(cluster -> cluster.state() == State.LEFT)
+      return clusters.stream().anyMatch(cluster -> cluster.state() == State.NOT_MOVED)
           ? LEFT_BEHIND
           : DONE;
     }
@@ -72,9 +74,11 @@ public record RegionMove(
     MOVING,
     MOVED,
     /** The cluster did not move; its message says why. */
-    LEFT,
+    @JsonProperty("LEFT")
+    NOT_MOVED,
     /** After a region failure, the cluster recovered without a failover. */
-    CAME_BACK
+    @JsonProperty("CAME_BACK")
+    RECOVERED
   }
 
   /**

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
@@ -23,8 +24,8 @@ public record ScheduledSwitchover(
     State state,
     @Nullable String target,
     String reason,
-    Actor orderedBy,
-    Instant orderedAt,
+    @JsonProperty("ordered_by") Actor orderedBy,
+    @JsonProperty("ordered_at") Instant orderedAt,
     Instant beginsAt,
     Instant endsAt,
     @Nullable Instant endedAt,

@@ -18,24 +18,16 @@ import org.failoverdashboard.monitoring.api.simulation.Simulation;
  *
  * <p>Only the event changes. The supervisor does not know about simulations, so it handles a drill
  * like any incident.
+ *
+ * @param next takes all events, those that begin a drill marked
  */
-final class DrillMarker implements Consumer<DomainEvent> {
+record DrillMarker(Supplier<List<Simulation>> runningSimulations, Consumer<DomainEvent> next)
+    implements Consumer<DomainEvent> {
   private static final String INCIDENT_START_EVENT = "incident.suspected";
 
   /** The faults that make a primary appear down. */
   private static final Set<SimulatedFault> CAUSING_FAULTS =
       EnumSet.of(SimulatedFault.OUTAGE, SimulatedFault.SILENCE, SimulatedFault.FLAPPING);
-
-  private final Supplier<List<Simulation>> runningSimulations;
-  private final Consumer<DomainEvent> next;
-
-  /**
-   * @param next takes all events, those that begin a drill marked
-   */
-  DrillMarker(Supplier<List<Simulation>> runningSimulations, Consumer<DomainEvent> next) {
-    this.runningSimulations = runningSimulations;
-    this.next = next;
-  }
 
   @Override
   public void accept(DomainEvent event) {

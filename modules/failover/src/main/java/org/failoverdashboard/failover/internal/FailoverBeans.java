@@ -264,7 +264,7 @@ final class FailoverBeans {
             connections,
             monitoring,
             snapshots::ifPrimaryLost,
-            () -> deployment.facts().withLayout(snapshots.layout()),
+            () -> deployment.facts(snapshots.layout()),
             hosts,
             ownership::of,
             managers,

@@ -16,6 +16,7 @@ import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.ResumePreview;
 import org.failoverdashboard.core.domain.ReadinessRules;
+import org.failoverdashboard.core.domain.RegionFailure;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
 import org.failoverdashboard.core.readiness.VerdictRules;
@@ -64,7 +65,7 @@ final class FailoverPredictor implements PredictionService {
     return monitoring
         .cluster(cluster)
         .map(observed ->
-            ResumePreview.of(
+            VerdictRules.previewResume(
                 snapshotFactory.forPrediction(observed), readinessMonitor.cached(cluster)))
         .orElseGet(() -> new ResumePreview(false, "The cluster is not monitored yet."));
   }
@@ -149,8 +150,7 @@ final class FailoverPredictor implements PredictionService {
       @Nullable MassFailure massFailure) {
     Cluster cluster = observed.observations().cluster();
     DecisionSnapshot snapshot =
-        layout
-            .ifRegionLost(snapshotFactory.forPrediction(observed), region)
+        RegionFailure.of(layout, snapshotFactory.forPrediction(observed), region)
             .ifLeading()
             .withMassFailure(massFailure);
     return predict(cluster, losesPrimary(cluster, region), snapshot);

@@ -16,12 +16,12 @@ import org.failoverdashboard.core.api.Dependent;
 import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.core.dependents.DependentRules;
 import org.failoverdashboard.core.dependents.PollSurvey;
+import org.failoverdashboard.failover.internal.Clusters;
 import org.failoverdashboard.failover.internal.clients.PollSharing;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.monitoring.api.sharing.PollChannel;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -33,15 +33,10 @@ class LoadBalancerPollsTest {
   private boolean sendsToken = true;
   private final LoadBalancerPolls polls = new LoadBalancerPolls(_ -> dependents, time);
   private final Cluster cluster =
-      new Cluster(
-          new ClusterId(new UUID(0, 1)),
-          "orders",
-          Policy.DEFAULT,
-          List.of(node("a"), node("b"), node("c"), node("d").with(Promotion.NEVER)),
-          1,
-          node("a").id(),
-          false,
-          0);
+      Clusters.orders(
+              new UUID(0, 1),
+              List.of(node("a"), node("b"), node("c"), node("d").with(Promotion.NEVER)))
+          .with(Policy.DEFAULT);
 
   private static Node node(String name) {
     return NodeFixtures.node(NodeFixtures.id(name), name, "region", new HostPort(name, 5432));

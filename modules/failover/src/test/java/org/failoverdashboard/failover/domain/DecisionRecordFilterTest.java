@@ -9,6 +9,7 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -86,7 +87,7 @@ class DecisionRecordFilterTest {
   void failoverDecisionIsRecordedDespiteRateLimit() {
     rateLimitAllows = false;
     DecisionSnapshot deadSnapshot = snapshot(Kind.PRIMARY_DEAD, 0, true);
-    Decision refusal = deadSnapshot.decide();
+    Decision refusal = RuleTable.decide(deadSnapshot);
     Decision failoverDecision =
         new Decision(
             "primary-dead",
@@ -130,7 +131,8 @@ class DecisionRecordFilterTest {
 
   private boolean isRecorded(Kind kind, long ms, boolean leading) {
     DecisionSnapshot snapshot = snapshot(kind, ms, leading);
-    return decisionRecordFilter.worthRecording(snapshot, snapshot.decide(), () -> rateLimitAllows);
+    return decisionRecordFilter.worthRecording(
+        snapshot, RuleTable.decide(snapshot), () -> rateLimitAllows);
   }
 
   private static DecisionSnapshot snapshot(Kind kind, long ms, boolean leading) {

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.failover.internal.Clusters;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.WriteStatus;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
@@ -102,15 +102,9 @@ class ScheduledFailbackTest {
         Policy.FASTEST
             .with(PolicyField.REGION_ORDER, List.of("eu", "uk"))
             .with(PolicyField.HOME, hours);
-    return new Cluster(
-        new ClusterId(new UUID(0, 9)),
-        "orders",
-        policy,
-        List.of(remoteNode, nearbyNode, homeNode),
-        1,
-        primary.id(),
-        false,
-        0);
+    return Clusters.orders(new UUID(0, 9), List.of(remoteNode, nearbyNode, homeNode))
+        .with(policy)
+        .withTerm(1, primary.id());
   }
 
   private static NodeObservations streamingObservations(Node node, long streamingSince) {

@@ -5,26 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.junit.jupiter.api.Test;
 
 class SlotProgressTest {
-  private static final HostPort ADDRESS = new HostPort("alpha", 5432);
-  private static final Node PRIMARY =
-      new Node(
-          new NodeId(new UUID(0, 1)),
-          "alpha",
-          "here",
-          ADDRESS,
-          ADDRESS,
-          Promotion.ALLOWED,
-          0,
-          false);
+  private static final Node PRIMARY = OneCluster.node("alpha", 1);
 
   private SlotProgress progress = SlotProgress.NONE;
   private Set<String> listed = Set.of("beta");

@@ -15,8 +15,8 @@ import org.failoverdashboard.failover.domain.SlotTask.Create;
 import org.failoverdashboard.failover.domain.SlotTask.Drop;
 import org.failoverdashboard.failover.domain.SlotTask.Renew;
 import org.failoverdashboard.failover.domain.SlotTask.Warn;
+import org.failoverdashboard.failover.internal.Clusters;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
@@ -88,10 +88,7 @@ class SlotRulesTest {
   @Test
   void advancesCascadingStandbySlotOnPrimary() {
     setUpCascade();
-    setSlots(
-        "alpha",
-        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT_BYTES + 1, false, false));
+    addSlot("alpha", "gamma", false, 1, LIMIT_BYTES + 1);
     assertThat(tasks()).containsExactly(new Advance(alpha, "gamma", new Lsn(80)));
 
     unresponsiveNodes.add("gamma");
@@ -104,10 +101,7 @@ class SlotRulesTest {
   @Test
   void clearsXminOfCascadingStandbySlotOnPrimary() {
     setUpCascade();
-    setSlots(
-        "alpha",
-        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", false, new Lsn(80), 0, false, true));
+    addSlot("alpha", new ReplicationSlot("gamma", false, new Lsn(80), 0, false, true));
 
     assertThat(tasks()).singleElement().isInstanceOf(Renew.class).extracting("on").isEqualTo(alpha);
   }
@@ -116,10 +110,7 @@ class SlotRulesTest {
   void invalidatedSlotRequiresNoBaseBackupIfOwnerStreamsElsewhere() {
     setUpCascade();
     unresponsiveNodes.add("gamma");
-    setSlots(
-        "alpha",
-        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", false, null, 0, true, false));
+    addSlot("alpha", new ReplicationSlot("gamma", false, null, 0, true, false));
 
     assertThat(tasks()).containsExactly(new Drop(alpha, "gamma", "it was invalidated"));
   }
@@ -127,11 +118,7 @@ class SlotRulesTest {
   @Test
   void neverDropsAnUnknownSlot() {
     setUpAllSlots();
-    setSlots(
-        "alpha",
-        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("backup", false, new Lsn(1), LIMIT_BYTES + 1, false, false));
+    addSlot("alpha", "backup", false, 1, LIMIT_BYTES + 1);
 
     assertThat(tasks())
         .singleElement()
@@ -143,10 +130,7 @@ class SlotRulesTest {
   @Test
   void neverDropsAnActiveSlot() {
     setUpAllSlots();
-    setSlots(
-        "alpha",
-        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", true, new Lsn(1), LIMIT_BYTES + 1, false, false));
+    addSlot("alpha", "gamma", true, 1, LIMIT_BYTES + 1);
 
     assertThat(tasks()).isEmpty();
   }
@@ -155,22 +139,13 @@ class SlotRulesTest {
   void warnsThenDropsDeadNodesSlotAtRetentionLimit() {
     setUpAllSlots();
     unresponsiveNodes.add("gamma");
-    setSlots(
-        "alpha",
-        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT_BYTES / 2, false, false));
+    addSlot("alpha", "gamma", false, 1, LIMIT_BYTES / 2);
     assertThat(tasks()).isEmpty();
 
-    setSlots(
-        "alpha",
-        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT_BYTES / 2 + 1, false, false));
+    addSlot("alpha", "gamma", false, 1, LIMIT_BYTES / 2 + 1);
     assertThat(tasks()).singleElement().isInstanceOf(Warn.class);
 
-    setSlots(
-        "alpha",
-        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT_BYTES + 1, false, false));
+    addSlot("alpha", "gamma", false, 1, LIMIT_BYTES + 1);
     assertThat(tasks())
         .singleElement()
         .isEqualTo(
@@ -208,11 +183,7 @@ class SlotRulesTest {
     setUpAllSlots();
     slotNames.put(alpha.id(), "alpha");
     awaitedNames = Set.of("alpha", "beta", "gamma");
-    setSlots(
-        "alpha",
-        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("alpha", false, new Lsn(1), 99, false, false));
+    addSlot("alpha", "alpha", false, 1, 99);
 
     assertThat(tasks()).containsExactly(new Advance(alpha, "alpha", new Lsn(100)));
   }
@@ -287,10 +258,7 @@ class SlotRulesTest {
   void dropsADeadNodesInvalidatedSlot() {
     setUpAllSlots();
     unresponsiveNodes.add("gamma");
-    setSlots(
-        "alpha",
-        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", false, null, 0, true, false));
+    addSlot("alpha", new ReplicationSlot("gamma", false, null, 0, true, false));
 
     assertThat(tasks())
         .containsExactly(
@@ -433,18 +401,18 @@ class SlotRulesTest {
   }
 
   private void addSlot(String node, String name, boolean active, long restart, long retained) {
-    slots.get(node).removeIf(it -> it.name().equals(name));
-    slots
-        .get(node)
-        .add(new ReplicationSlot(name, active, new Lsn(restart), retained, false, false));
+    addSlot(node, new ReplicationSlot(name, active, new Lsn(restart), retained, false, false));
+  }
+
+  /** Replaces a slot of the same name. */
+  private void addSlot(String node, ReplicationSlot slot) {
+    slots.get(node).removeIf(it -> it.name().equals(slot.name()));
+    slots.get(node).add(slot);
   }
 
   private void setUpCascade() {
     setUpAllSlots();
-    setSlots(
-        "alpha",
-        new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", false, new Lsn(80), 0, false, false));
+    addSlot("alpha", "gamma", false, 80, 0);
     setSlots("beta", new ReplicationSlot("gamma", true, new Lsn(75), 0, false, false));
   }
 
@@ -454,15 +422,7 @@ class SlotRulesTest {
 
   private List<SlotTask> tasks() {
     Cluster cluster =
-        new Cluster(
-            new ClusterId(new UUID(0, 9)),
-            "orders",
-            policy(),
-            List.of(alpha, beta, gamma),
-            1,
-            alpha.id(),
-            paused,
-            1);
+        Clusters.orders(new UUID(0, 9), List.of(alpha, beta, gamma), paused).with(policy());
     List<ServerSlotState> servers = new ArrayList<>();
     addIfResponding(servers, server(alpha, !primaryWritable, "", 100, 100));
     addIfResponding(servers, server(beta, true, "beta", 100, 90));

@@ -86,7 +86,7 @@ class DrillMarkerTest {
         Duration.ZERO,
         NOW,
         NOW.plusSeconds(30),
-        Actor.person("ada"),
+        Actor.user("ada"),
         "to see",
         List.of(place));
   }

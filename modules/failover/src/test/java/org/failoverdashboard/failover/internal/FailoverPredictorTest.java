@@ -7,23 +7,18 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
-import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.internal.hosts.FakeHostScript;
 import org.failoverdashboard.failover.internal.hosts.HostMonitor;
-import org.failoverdashboard.failover.internal.instances.JdbcVoteStore;
 import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.fixtures.NodeFixtures;
-import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
@@ -90,12 +85,7 @@ final class FailoverPredictorTest implements FakeLeaderInstance, NodeConnections
   }
 
   private SnapshotFactory snapshotFactory() {
-    var detector = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
-    var breaker =
-        new FailoverCircuitBreaker(detector, List::of, this, emitter, Actor.person("ann"), time);
-    var database = new PGSimpleDataSource();
-    var votes = new JdbcVoteStore(database, Batchers.on(database), "here");
-    return new SnapshotFactory(this, new ReadyDatabase(), this, votes, breaker, time);
+    return snapshotFactory(new PGSimpleDataSource(), this, List::of, emitter, time);
   }
 
   @Override

@@ -7,12 +7,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
+import org.failoverdashboard.core.domain.MassFailureDetector;
+import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.internal.instances.JdbcVoteStore;
+import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -26,6 +36,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
 
 /** A fake leader instance named {@code here}, with scripted observations. */
@@ -125,6 +136,19 @@ public interface FakeLeaderInstance extends MonitoringService, Leadership {
         List.of(),
         new DecisionContext(true, true, false, Duration.ofHours(1), null, null, null),
         nowNanos);
+  }
+
+  default SnapshotFactory snapshotFactory(
+      DataSource database,
+      Leadership leadership,
+      Supplier<List<Region>> regions,
+      EventEmitter emitter,
+      Time time) {
+    var detector = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
+    var breaker =
+        new FailoverCircuitBreaker(detector, regions, leadership, emitter, Actor.user("ann"), time);
+    var votes = new JdbcVoteStore(database, Batchers.on(database), "here");
+    return new SnapshotFactory(this, new ReadyDatabase(), leadership, votes, breaker, time);
   }
 
   /** Works in the thread that starts it. */

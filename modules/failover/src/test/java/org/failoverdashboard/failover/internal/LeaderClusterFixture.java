@@ -10,14 +10,11 @@ import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.PreFailoverTopology;
-import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -34,14 +31,12 @@ import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.PlaintextCipher;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
 /** A test cluster with a leader instance and the operation services. */
 public abstract class LeaderClusterFixture extends OneCluster {
-  public static final Actor ADMIN = Actor.person("admin");
+  public static final Actor ADMIN = Actor.user("admin");
 
   public final List<DomainEvent> events = new ArrayList<>();
   public EventStore eventStore = (_, _) -> {};
@@ -79,22 +74,9 @@ public abstract class LeaderClusterFixture extends OneCluster {
   }
 
   public FailoverClaim claim(UUID id) throws FailoverLogException {
-    PreFailoverTopology preFailoverTopology =
-        new PreFailoverTopology(
-            cluster(),
-            oldPrimary.id(),
-            new Lsn(1000),
-            1,
-            SynchronousCommitConfig.UNKNOWN,
-            false,
-            null);
     return repository()
         .claim(
-            id,
-            new UUID(0, 8),
-            preFailoverTopology,
-            decision(DecisionOutcome.SWITCH_OVER),
-            lease.token());
+            id, new UUID(0, 8), topology(0), decision(DecisionOutcome.SWITCH_OVER), lease.token());
   }
 
   public void complete(FailoverClaim claim) throws FailoverLogException {
@@ -103,16 +85,7 @@ public abstract class LeaderClusterFixture extends OneCluster {
   }
 
   public Decision decision(DecisionOutcome outcome) {
-    return new Decision(
-        "a-rule",
-        outcome,
-        "because",
-        candidate.id(),
-        List.of(),
-        null,
-        List.of(),
-        List.of(),
-        List.of());
+    return decision("a-rule", outcome, "because", candidate.id(), null);
   }
 
   public JdbcFailoverRepository repository() {
@@ -148,17 +121,5 @@ public abstract class LeaderClusterFixture extends OneCluster {
         new OperationReader(auditedDatabase()),
         emitter(),
         () -> {});
-  }
-
-  public Cluster cluster() {
-    return new Cluster(
-        new ClusterId(CLUSTER),
-        "orders",
-        Policy.FASTEST,
-        List.of(oldPrimary, candidate),
-        0,
-        oldPrimary.id(),
-        false,
-        0);
   }
 }

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.common.GroupStatus.GroupMemberRole;
 import org.failoverdashboard.common.GroupStatus.GroupMemberStatus;
-import org.jspecify.annotations.Nullable;
 
 /** Describes the group for the page, the command and the alerts. */
 public final class GroupDescriber {
@@ -38,9 +37,7 @@ public final class GroupDescriber {
       return "Unavailable: " + view.dismissal();
     }
     if (protection.holds()) {
-      return view.allAreUpgraded()
-          ? "Protected: the group survives the loss of any one member."
-          : "Protected: all members stream and vote. Those with release 0.2.0 report no other checks, so upgrade them.";
+      return "Protected: the group survives the loss of any one member.";
     }
     String causes = protection.causes().stream().map(it -> " " + it).collect(Collectors.joining());
     if (!protection.isAvailable()) {
@@ -72,11 +69,9 @@ public final class GroupDescriber {
   }
 
   private static List<String> differences(
-      GroupView view, Function<Heartbeat.Installation, @Nullable Map<String, String>> compared) {
+      GroupView view, Function<Heartbeat.Installation, Map<String, String>> compared) {
     List<Map<String, String>> digests =
-        view.heartbeats().values().stream()
-            .flatMap(it -> Stream.ofNullable(compared.apply(it.installation())))
-            .toList();
+        view.heartbeats().values().stream().map(Heartbeat::installation).map(compared).toList();
     return digests.stream()
         .flatMap(it -> it.keySet().stream())
         .distinct()

@@ -3,7 +3,6 @@ package org.failoverdashboard.group.domain;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.failoverdashboard.group.domain.DatabaseStatus.Role;
@@ -20,12 +19,6 @@ public record GroupView(
     Map<String, Heartbeat> heartbeats,
     Map<String, Heartbeat> relayed,
     String dismissal) {
-
-  /** A command may ask a member that still runs release 0.2.0. */
-  public GroupView {
-    relayed = Objects.requireNonNullElse(relayed, Map.of());
-    dismissal = Objects.requireNonNullElse(dismissal, "");
-  }
 
   /** Returns the view that all members share, even if one link is broken. */
   GroupView combined() {
@@ -125,14 +118,12 @@ public record GroupView(
     return allStream() && allVoteInRaft() && state.epoch().formerVoters().equals(state.memberIds());
   }
 
-  /** Whether every member responds, and none runs release 0.2.0. */
-  public boolean allAreUpgraded() {
-    return heartbeats.keySet().containsAll(state.memberIds())
-        && heartbeats.values().stream().allMatch(it -> it.protocol() >= Heartbeat.PROTOCOL);
+  public boolean allRespond() {
+    return heartbeats.keySet().containsAll(state.memberIds());
   }
 
   public boolean allKnowState() {
-    return heartbeats.keySet().containsAll(state.memberIds())
+    return allRespond()
         && heartbeats.values().stream().allMatch(it -> it.revision() >= state.revision());
   }
 

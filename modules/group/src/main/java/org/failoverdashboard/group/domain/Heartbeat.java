@@ -2,7 +2,6 @@ package org.failoverdashboard.group.domain;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision of the group state that it has stored
  * @param suspectedEpoch the epoch whose primary it considers failed; otherwise 0
  * @param placement only from the primary
- * @param protocol 0 from release 0.2.0, which sends none of the following
+ * @param protocol 0 from releases before 0.3.0, whose heartbeats are refused
  * @param process changes with each start, and so differs on a copy of the host
  * @param hears the members whose heartbeats it receives
  * @param highestPositions what it knows of each member's WAL; only during an election
@@ -32,32 +31,20 @@ public record Heartbeat(
     Map<String, Position> highestPositions,
     Health health) {
 
-  static final int PROTOCOL = 1;
-
-  public Heartbeat {
-    process = Objects.requireNonNullElse(process, "");
-    hears = Objects.requireNonNullElse(hears, List.of());
-    highestPositions = Objects.requireNonNullElse(highestPositions, Map.of());
-    health = Objects.requireNonNullElse(health, Health.UNKNOWN);
-  }
-
-  boolean hasChecks() {
-    return protocol > 0;
-  }
+  public static final int PROTOCOL = 1;
 
   public boolean misses(String member) {
-    return hasChecks() && !hears.contains(member);
+    return !hears.contains(member);
   }
 
   /**
    * @param digests by setting, for those that must be equal on all members
-   * @param sharedDigests likewise for further settings; null from release 0.2.0, which would report
-   *     unknown digests as differences
+   * @param sharedDigests likewise for the other settings that a joining member receives
    */
   public record Installation(
-      String version, Map<String, String> digests, @Nullable Map<String, String> sharedDigests) {
+      String version, Map<String, String> digests, Map<String, String> sharedDigests) {
     public Installation(String version, Map<String, String> digests) {
-      this(version, digests, null);
+      this(version, digests, Map.of());
     }
   }
 

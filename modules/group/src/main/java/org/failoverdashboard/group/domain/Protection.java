@@ -95,7 +95,7 @@ record Protection(GroupView view) {
   private Optional<String> commitProblem(Heartbeat heartbeat) {
     Health.Commits commits = heartbeat.health().commits();
     Epoch epoch = view.state().epoch();
-    if (!heartbeat.hasChecks() || commits.are(TimedCheck.Result.PASSING, epoch)) {
+    if (commits.are(TimedCheck.Result.PASSING, epoch)) {
       return Optional.empty();
     }
     return Optional.of(

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.group.domain.GroupException;
 import org.failoverdashboard.group.domain.GroupState;
 import org.failoverdashboard.group.domain.Heartbeat;
 import org.failoverdashboard.group.domain.Member;
@@ -33,13 +34,13 @@ public final class Heartbeats {
 
   /**
    * @param state null if it is unchanged
-   * @param relayed the heartbeats that the receiver misses; null from release 0.2.0
+   * @param relayed the heartbeats that the receiver misses
    * @param dismissal why the receiver must stop; usually null
    */
   record Update(
       Heartbeat heartbeat,
       @Nullable GroupState state,
-      @Nullable Map<String, Heartbeat> relayed,
+      Map<String, Heartbeat> relayed,
       @Nullable String dismissal) {}
 
   private final MemberState shared;
@@ -59,7 +60,7 @@ public final class Heartbeats {
   /**
    * Sends each change at once, until the connection fails or the member is removed.
    *
-   * @param process of the receiver; empty from release 0.2.0
+   * @param process of the receiver
    */
   public void send(Channel channel, String member, String process)
       throws IOException, InterruptedException {
@@ -96,7 +97,7 @@ public final class Heartbeats {
         "%s runs at %s, so its copy at %s is refused. Stop the copy, and delete its data directory."
             .formatted(member.name(), member.address(), channel.peerAddress());
     duplicates.put(member.id(), reason);
-    channel.respond(new Update(shared.heartbeat(), null, null, reason));
+    channel.respond(new Update(shared.heartbeat(), null, Map.of(), reason));
   }
 
   private Map<String, Heartbeat> missedBy(String member) {
@@ -157,9 +158,10 @@ public final class Heartbeats {
           shared.dismiss(update.dismissal());
           return;
         }
-        if (update.relayed() != null) {
-          update.relayed().forEach(shared::receiveRelayed);
+        if (update.heartbeat().protocol() < Heartbeat.PROTOCOL) {
+          throw new GroupException("Its release is older than 0.3.0. Upgrade it.");
         }
+        update.relayed().forEach(shared::receiveRelayed);
         pending = update.state() == null ? pending : update.state();
         if (pending != null && store(pending)) {
           pending = null;

@@ -35,14 +35,7 @@ public record PrimaryRouter(
    * @param process must be the one that answers at the member's address, so that a copy of its host
    *     confirms no commits
    */
-  public record Ticket(long epoch, String process) {
-    /** Release 0.2.0 sends and expects only the epoch. */
-    public static Ticket parse(String json) throws IOException {
-      return json.startsWith("{")
-          ? Json.read(json, Ticket.class)
-          : new Ticket(Json.read(json, Long.class), "");
-    }
-  }
+  public record Ticket(long epoch, String process) {}
 
   /** Serves a connection from this host. */
   public void route(Socket socket, Request service) throws IOException, InterruptedException {
@@ -62,12 +55,11 @@ public record PrimaryRouter(
     if (primary.id().equals(shared.id())) {
       serve(client, service, ticket, shared.id());
     } else {
-      Object argument = shared.processOf(primary.id()).isEmpty() ? epoch : ticket;
       tunnels.relay(
           client,
           () ->
               encoded(
-                  Channel.request(keys, primary.address(), primary.keys(), service, argument),
+                  Channel.request(keys, primary.address(), primary.keys(), service, ticket),
                   service),
           () ->
               isConnected(epoch, primary.id(), has(Role.REBUILDING))

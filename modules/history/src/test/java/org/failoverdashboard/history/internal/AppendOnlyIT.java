@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Objects;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.TestEvents;
-import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.history.domain.events.EventContent;
+import org.failoverdashboard.common.postgres.Sql;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,12 +21,7 @@ class AppendOnlyIT extends StoredHistory {
 
   @BeforeEach
   void appendInitialEvents() throws SQLException {
-    TestEvents events = new TestEvents();
-    appender.append(
-        List.of(
-            EventContent.of(events.numberedEvent(1)),
-            EventContent.of(events.numberedEvent(2)),
-            EventContent.of(events.numberedEvent(3))));
+    append(events.numberedEvent(1), events.numberedEvent(2), events.numberedEvent(3));
   }
 
   @ParameterizedTest
@@ -104,7 +96,7 @@ class AppendOnlyIT extends StoredHistory {
 
   private void assertRefusedOrWithoutEffect(DataSource source, String sql) throws SQLException {
     try {
-      HistoryDatabase.execute(source, sql);
+      Sql.execute(source, sql);
       assertThat(sql).startsWith("grant");
       assertRefused(source, "delete from event");
     } catch (SQLException e) {
@@ -114,7 +106,7 @@ class AppendOnlyIT extends StoredHistory {
   }
 
   private void assertRefused(DataSource source, String sql) throws SQLException {
-    assertThatThrownBy(() -> HistoryDatabase.execute(source, sql))
+    assertThatThrownBy(() -> Sql.execute(source, sql))
         .isInstanceOfSatisfying(
             SQLException.class,
             exception ->
@@ -125,7 +117,7 @@ class AppendOnlyIT extends StoredHistory {
   }
 
   private void assertUntouched() throws SQLException {
-    assertThat(StandaloneHistory.verify(controlDatabase.dataSource(), null))
+    assertThat(verify(null))
         .satisfies(report -> assertThat(report.intact()).isTrue())
         .satisfies(report -> assertThat(report.events()).isEqualTo(3));
   }

@@ -6,8 +6,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.failoverdashboard.history.TestEvents;
-import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainCheckpoint;
 import org.failoverdashboard.history.api.events.HashChainReport;
 import org.failoverdashboard.history.api.events.HashChainReport.InvalidEvent;
@@ -18,8 +16,6 @@ import org.junit.jupiter.api.Test;
 
 @Tag("storage")
 class ChainWalkIT extends StoredHistory {
-  private final TestEvents events = new TestEvents();
-
   @BeforeEach
   void appendTwoStreams() throws SQLException {
     // More than a page of one stream.
@@ -29,24 +25,22 @@ class ChainWalkIT extends StoredHistory {
 
   @Test
   void unmodifiedHistoryVerifiesAfterAppends() throws SQLException {
-    HashChainReport before = verifyChains();
+    HashChainReport before = verify(null);
     assertThat(before.intact()).isTrue();
     assertThat(before.events()).isEqualTo(2_305);
     assertThat(before.streams()).isEqualTo(2);
 
     append("system", 3);
-    assertThat(
-            StandaloneHistory.verify(controlDatabase.dataSource(), before.ends().position()).ends())
-        .isEqualTo(before.ends());
-    assertThat(verifyChains().ends()).isNotEqualTo(before.ends());
+    assertThat(verify(before.ends().position()).ends()).isEqualTo(before.ends());
+    assertThat(verify(null).ends()).isNotEqualTo(before.ends());
   }
 
   @Test
   void emptyHistoryPassesVerification() throws SQLException {
     controlDatabase.clearHistory();
 
-    assertThat(verifyChains().intact()).isTrue();
-    assertThat(verifyChains().ends().position()).isZero();
+    assertThat(verify(null).intact()).isTrue();
+    assertThat(verify(null).ends().position()).isZero();
   }
 
   @Test
@@ -56,7 +50,7 @@ class ChainWalkIT extends StoredHistory {
         "update event set payload = '{\"number\": 7}'"
             + " where stream = 'cluster:orders' and version = 1700");
 
-    HashChainReport report = verifyChains();
+    HashChainReport report = verify(null);
     InvalidEvent first = report.first();
     assertThat(report.brokenStreams()).isEqualTo(2);
     assertThat(first).isNotNull();
@@ -69,7 +63,7 @@ class ChainWalkIT extends StoredHistory {
   void detectsMissingEventAtItsSuccessor() throws SQLException {
     controlDatabase.tamper("delete from event where stream = 'system' and version = 3");
 
-    InvalidEvent first = verifyChains().first();
+    InvalidEvent first = verify(null).first();
     assertThat(first).isNotNull();
     assertThat(first.version()).isEqualTo(4);
     assertThat(first.reason()).contains("an event is missing before it");
@@ -77,27 +71,20 @@ class ChainWalkIT extends StoredHistory {
 
   @Test
   void detectsTruncatedTailAgainstSavedCheckpoint() throws SQLException {
-    HashChainCheckpoint savedCheckpoint = verifyChains().ends();
+    HashChainCheckpoint savedCheckpoint = verify(null).ends();
     controlDatabase.tamper("delete from event where stream = 'cluster:orders' and version > 2200");
 
-    assertThat(verifyChains().intact()).isTrue();
-    assertThat(
-            StandaloneHistory.verify(controlDatabase.dataSource(), savedCheckpoint.position())
-                .ends())
-        .isNotEqualTo(savedCheckpoint);
+    assertThat(verify(null).intact()).isTrue();
+    assertThat(verify(savedCheckpoint.position()).ends()).isNotEqualTo(savedCheckpoint);
   }
 
   @Test
   void checkpointIsUnchangedByFormattingAndParsing() throws SQLException {
-    HashChainCheckpoint checkpoint = verifyChains().ends();
+    HashChainCheckpoint checkpoint = verify(null).ends();
 
     assertThat(HashChainCheckpoint.parse(checkpoint.toString())).contains(checkpoint);
     assertThat(HashChainCheckpoint.parse("12:" + "g".repeat(64))).isEmpty();
     assertThat(HashChainCheckpoint.parse(checkpoint.position() + "")).isEmpty();
-  }
-
-  private HashChainReport verifyChains() throws SQLException {
-    return StandaloneHistory.verify(controlDatabase.dataSource(), null);
   }
 
   private void append(String stream, int count) throws SQLException {

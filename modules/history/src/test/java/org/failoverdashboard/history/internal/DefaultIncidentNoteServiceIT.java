@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.reflect.Proxy;
-import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +18,9 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.incidents.FollowUpForm;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.domain.events.EventContent;
@@ -41,10 +36,6 @@ import org.junit.jupiter.api.Test;
 /** What several people write on the same thing at the same time. */
 @Tag("storage")
 class DefaultIncidentNoteServiceIT extends StoredHistory {
-  private static final Time TIME = new SystemTime();
-
-  private final TestEvents events = new TestEvents();
-
   @Test
   void concurrentNoteWriteFailsWithConflictAndAppendsNothing() throws SQLException {
     appender.append(events.numberedEvent(1), 0);
@@ -65,7 +56,7 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
       instance.record(events.phaseEvent(incident, IncidentPhase.SUSPECTED, 0, Map.of()));
       DefaultIncidentNoteService notes = noteService(instance);
       UUID followUpId =
-          notes.addFollowUp(incident, new FollowUpForm("Order", null, null), Actor.person("ann"));
+          notes.addFollowUp(incident, new FollowUpForm("Order", null, null), Actor.user("ann"));
       instance.awaitWritten();
 
       List<Callable<Boolean>> tasks =
@@ -120,14 +111,14 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
       assertThat(instance.recent.openIncidents())
           .singleElement()
           .matches(incident -> incident.lossUnreviewed() && !incident.awaitingProtection());
-      noteService(instance).reviewLoss(id, "Restored", Actor.person("ann"));
+      noteService(instance).reviewLoss(id, "Restored", Actor.user("ann"));
       assertThat(instance.recent.openIncidents()).isEmpty();
 
-      assertThatThrownBy(() -> noteService(instance).reviewLoss(id, "Again", Actor.person("bob")))
+      assertThatThrownBy(() -> noteService(instance).reviewLoss(id, "Again", Actor.user("bob")))
           .hasMessageContaining("already reviewed by ann");
       UUID losslessId = instance.incidentService.recent(1).getFirst().id();
       assertThatThrownBy(
-              () -> noteService(instance).reviewLoss(losslessId, "Checked", Actor.person("bob")))
+              () -> noteService(instance).reviewLoss(losslessId, "Checked", Actor.user("bob")))
           .hasMessageContaining("no data loss to review");
     }
     assertThat(reader.ofOpenIncidents(10)).isEmpty();
@@ -148,14 +139,14 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
         id -> reader.ofIncident(id).stream().map(StoredEvent::recorded).toList(),
         instance::record,
         appender,
-        new UuidV7(TIME, new SecureRandom()),
+        idGenerator,
         TIME);
   }
 
   private static boolean tryCompleteFollowUp(
       DefaultIncidentNoteService notes, UUID incident, UUID followUpId, String user) {
     try {
-      notes.completeFollowUp(incident, followUpId, "It lies in the ground", Actor.person(user));
+      notes.completeFollowUp(incident, followUpId, "It lies in the ground", Actor.user(user));
       return true;
     } catch (InvalidInputException alreadyCompleted) {
       return false;

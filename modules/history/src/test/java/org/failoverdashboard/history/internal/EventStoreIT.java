@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.HashChain.Break;
 import org.failoverdashboard.history.domain.events.HashChains;
@@ -28,8 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("core")
 class EventStoreIT extends StoredHistory {
-  private final TestEvents events = new TestEvents();
-
   @Test
   void storedEventIsReadBackUnchanged() throws SQLException {
     EventContent content =
@@ -41,10 +38,10 @@ class EventStoreIT extends StoredHistory {
                 Map.of("node", "orders-us", "loss_bytes", 0, "votes", List.of("a", "b"))));
     appender.append(List.of(content));
 
-    StoredEvent stored = readAllEvents().getFirst();
+    StoredEvent stored = storedEvents().getFirst();
     assertThat(stored.content().toDomainEvent()).isEqualTo(content.toDomainEvent());
     assertThat(stored.version()).isEqualTo(1);
-    assertThat(HashChains.firstBreak(readAllEvents())).isEmpty();
+    assertThat(HashChains.firstBreak(storedEvents())).isEmpty();
   }
 
   @Test
@@ -65,10 +62,10 @@ class EventStoreIT extends StoredHistory {
     append(first);
     append(first, second, second);
 
-    assertThat(readAllEvents())
+    assertThat(storedEvents())
         .extracting(event -> event.content().id())
         .containsExactly(first.id(), second.id());
-    assertThat(HashChains.firstBreak(readAllEvents())).isEmpty();
+    assertThat(HashChains.firstBreak(storedEvents())).isEmpty();
   }
 
   @Test
@@ -83,11 +80,11 @@ class EventStoreIT extends StoredHistory {
       assertThat(threads.invokeAll(tasks)).allMatch(future -> future.resultNow());
     }
 
-    assertThat(readAllEvents())
+    assertThat(storedEvents())
         .extracting(StoredEvent::version)
         .containsExactlyElementsOf(
             LongStream.rangeClosed(1, appenderCount * batchCount).boxed().toList());
-    assertThat(HashChains.firstBreak(readAllEvents())).isEmpty();
+    assertThat(HashChains.firstBreak(storedEvents())).isEmpty();
   }
 
   @ParameterizedTest
@@ -103,18 +100,18 @@ class EventStoreIT extends StoredHistory {
     assertThatThrownBy(() -> controlDatabase.execute(sql))
         .isInstanceOf(SQLException.class)
         .hasMessageContaining("append-only");
-    assertThat(readAllEvents()).hasSize(1);
+    assertThat(storedEvents()).hasSize(1);
   }
 
   @Test
   void detectsTamperedRow() throws SQLException {
     append(events.numberedEvent(1), events.numberedEvent(2), events.numberedEvent(3));
-    UUID tamperedId = readAllEvents().get(1).content().id();
+    UUID tamperedId = storedEvents().get(1).content().id();
 
     controlDatabase.tamper(
         "update event set payload = '{\"number\": 7}' where id = '" + tamperedId + "'");
 
-    Break chainBreak = HashChains.firstBreak(readAllEvents()).orElseThrow();
+    Break chainBreak = HashChains.firstBreak(storedEvents()).orElseThrow();
     assertThat(chainBreak.event().content().id()).isEqualTo(tamperedId);
     assertThat(chainBreak.reason()).contains(tamperedId.toString());
   }
@@ -145,9 +142,5 @@ class EventStoreIT extends StoredHistory {
       append(events.numberedEvent(i));
     }
     return true;
-  }
-
-  private List<StoredEvent> readAllEvents() throws SQLException {
-    return reader.after(0, Integer.MAX_VALUE);
   }
 }

@@ -13,14 +13,12 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incident.State;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.HashChains;
-import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.EventJournal;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,8 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("storage")
 class EventWriterIT extends StoredHistory {
   private static final int QUEUE_CAPACITY = 2_000;
-
-  private final TestEvents events = new TestEvents();
 
   @Test
   void eventIsCachedImmediatelyAndGetsItsPositionOnceStored() throws Exception {
@@ -47,6 +43,7 @@ class EventWriterIT extends StoredHistory {
   }
 
   @Test
+  @Tag("smoke")
   void writesEventsOnceInOrderDespiteDatabaseCrashes() throws Exception {
     int killCount = 3;
     int eventsPerKill = 400;
@@ -262,9 +259,5 @@ class EventWriterIT extends StoredHistory {
         .filter(payload -> payload.containsKey("number"))
         .map(payload -> (Object) payload.get("number"))
         .toList();
-  }
-
-  private List<StoredEvent> storedEvents() throws SQLException {
-    return reader.after(0, Integer.MAX_VALUE);
   }
 }

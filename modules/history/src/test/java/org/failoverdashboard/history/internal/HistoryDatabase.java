@@ -1,19 +1,16 @@
 package org.failoverdashboard.history.internal;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.embedded.EmbeddedServerException;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
+import org.failoverdashboard.lab.DataDirectories;
 import org.failoverdashboard.lab.DataDirectoryTemplates;
 import org.failoverdashboard.lab.LabSecrets;
 import org.flywaydb.core.Flyway;
@@ -46,13 +43,13 @@ final class HistoryDatabase implements AutoCloseable {
     server.start();
     String secret = LabSecrets.fastScramSecret(PASSWORD);
     try {
-      execute(
+      Sql.execute(
           source("postgres", server.settings().superuser()),
           "create role " + OWNER_ROLE + " login password '" + secret + "'",
           "create role " + APPLICATION_ROLE + " login password '" + secret + "'",
           "create database " + DATABASE + " owner " + OWNER_ROLE);
       Flyway.configure().dataSource(ownerDataSource()).load().migrate();
-      execute(ownerDataSource(), "select grant_daily_work('" + APPLICATION_ROLE + "')");
+      Sql.execute(ownerDataSource(), "select grant_daily_work('" + APPLICATION_ROLE + "')");
     } catch (SQLException e) {
       throw new AssertionError("The control database cannot be prepared", e);
     }
@@ -92,21 +89,13 @@ final class HistoryDatabase implements AutoCloseable {
             PostgresSettings.of(
                 "standby", directory.resolve("standby"), PortAllocator.shared().next(), PASSWORD),
             new SystemTime());
-    copy(server.dataDirectory(), standby.dataDirectory());
+    DataDirectories.copyStopped(server.dataDirectory(), standby.dataDirectory());
     standby.markStandby(
         "host=127.0.0.1 port=%d user=%s password=%s"
             .formatted(server.port(), server.settings().superuser(), PASSWORD));
     server.start();
     standby.start();
     return new Standby(standby);
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
-      }
-    }
   }
 
   /** A standby of the control database. */
@@ -123,7 +112,7 @@ final class HistoryDatabase implements AutoCloseable {
     }
 
     void execute(String sql) throws SQLException {
-      HistoryDatabase.execute(source(server, DATABASE, server.settings().superuser()), sql);
+      Sql.execute(source(server, DATABASE, server.settings().superuser()), sql);
     }
 
     void kill() {
@@ -159,16 +148,7 @@ final class HistoryDatabase implements AutoCloseable {
 
   /** As a superuser, whom nothing but a trigger refuses anything. */
   void execute(String... statements) throws SQLException {
-    execute(source(DATABASE, server.settings().superuser()), statements);
-  }
-
-  static void execute(DataSource source, String... statements) throws SQLException {
-    try (Connection connection = source.getConnection();
-        Statement statement = connection.createStatement()) {
-      for (String sql : statements) {
-        statement.execute(sql);
-      }
-    }
+    Sql.execute(source(DATABASE, server.settings().superuser()), statements);
   }
 
   /** Makes the append-only table empty for the next test, as only its owner can. */

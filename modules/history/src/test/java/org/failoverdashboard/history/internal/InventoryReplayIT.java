@@ -2,7 +2,6 @@ package org.failoverdashboard.history.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,17 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.UuidV7;
-import org.failoverdashboard.history.api.StandaloneHistory;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.api.playback.InventoryVerification;
 import org.failoverdashboard.history.api.playback.InventoryVerification.Difference;
-import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.retention.EventRetention;
+import org.failoverdashboard.history.standalone.StandaloneHistory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,11 +22,9 @@ import org.junit.jupiter.api.Test;
 /** The inventory made anew from its events, however many of those are gone. */
 @Tag("storage")
 class InventoryReplayIT extends StoredHistory {
-  private static final Time TIME = new SystemTime();
   private static final String DUBLIN_STREAM = "region:eu-west-1";
   private static final String ORDERS_STREAM = "cluster:orders";
 
-  private final IdGenerator idGenerator = new UuidV7(TIME, new SecureRandom());
   private final Instant now = TIME.now().truncatedTo(ChronoUnit.MICROS);
 
   @BeforeEach
@@ -109,8 +100,7 @@ class InventoryReplayIT extends StoredHistory {
     String before = StandaloneHistory.verifyInventory(controlDatabase.dataSource()).told();
 
     for (int days : List.of(731, 450, 350, 200)) {
-      HistoryDatabase.execute(
-          controlDatabase.ownerDataSource(), "update event_keeping set days = " + days);
+      Sql.execute(controlDatabase.ownerDataSource(), "update event_keeping set days = " + days);
       assertThat(retention.purge()).as("%s days", days).isPositive();
 
       InventoryVerification verification =
@@ -121,7 +111,7 @@ class InventoryReplayIT extends StoredHistory {
           .isEqualTo(verification.stored());
     }
     assertThat(reader.ofStream(ORDERS_STREAM, 0, Long.MAX_VALUE, 9)).isEmpty();
-    assertThat(StandaloneHistory.verify(controlDatabase.dataSource(), null).intact()).isTrue();
+    assertThat(verify(null).intact()).isTrue();
   }
 
   @Test
@@ -147,19 +137,7 @@ class InventoryReplayIT extends StoredHistory {
   private void appendEvent(double days, String stream, String type, Map<String, Object> payload)
       throws SQLException {
     Instant occurredAt = now.minus(Duration.ofSeconds(Math.round(days * 86_400)));
-    DomainEvent event =
-        new DomainEvent(
-            idGenerator.next(),
-            stream,
-            type,
-            occurredAt,
-            Actor.person("ann"),
-            null,
-            "Why",
-            payload);
-    try (var connection = controlDatabase.dataSource().getConnection()) {
-      EventAppender.appendTo(connection, List.of(event));
-    }
+    append(event(occurredAt, stream, type, payload));
   }
 
   private static Map<String, Object> creationPayload(String name, Map<String, Object> fields) {

@@ -29,10 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("storage")
 class JdbcAuditLogIT extends StoredHistory {
-  private static final Actor ANN = Actor.person("ann");
+  private static final Actor ANN = Actor.user("ann");
   private static final Actor BOT = new Actor("key", "deploy");
 
-  private final TestEvents events = new TestEvents();
   private AuditLog auditLog;
 
   @BeforeAll

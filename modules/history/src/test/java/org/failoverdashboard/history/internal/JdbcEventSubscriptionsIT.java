@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.events.EventSubscriptions;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.domain.events.EventContent;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Test;
 class JdbcEventSubscriptionsIT extends StoredHistory {
   private static final Set<String> NUMBERED_TYPES = Set.of("test.numbered");
 
-  private final TestEvents events = new TestEvents();
   private final List<Object> receivedNumbers = new ArrayList<>();
 
   @BeforeEach
@@ -76,7 +74,7 @@ class JdbcEventSubscriptionsIT extends StoredHistory {
 
   @Test
   void deliversOnlySubscribedTypes() throws SQLException {
-    appender.append(List.of(EventContent.of(events.event("system", "test.other", Map.of()))));
+    append(events.event("system", "test.other", Map.of()));
 
     assertThat(newSubscriptions().deliver("test", NUMBERED_TYPES, this::receive)).isZero();
   }

@@ -3,19 +3,13 @@ package org.failoverdashboard.history.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.history.TestViews;
 import org.failoverdashboard.history.api.charts.NodeSample;
@@ -24,13 +18,7 @@ import org.failoverdashboard.history.api.playback.ClusterPlayback;
 import org.failoverdashboard.history.api.playback.PastCluster;
 import org.failoverdashboard.history.api.playback.PastFleet;
 import org.failoverdashboard.history.api.playback.PastNode.SampledMetrics;
-import org.failoverdashboard.history.api.playback.TimeOutOfRangeException;
-import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
-import org.failoverdashboard.history.internal.charts.ChartReader;
-import org.failoverdashboard.history.internal.playback.ClusterViewReader;
-import org.failoverdashboard.history.internal.playback.HistoryQueryLimiter;
 import org.failoverdashboard.history.internal.playback.JdbcPointInTimeService;
-import org.failoverdashboard.history.internal.playback.PastSampleReader;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -45,9 +33,6 @@ import org.junit.jupiter.api.Test;
 
 @Tag("storage")
 class JdbcPointInTimeServiceIT extends StoredHistory {
-  private static final Time TIME = new SystemTime();
-
-  private final IdGenerator idGenerator = new UuidV7(TIME, new SecureRandom());
   private final Instant start = TIME.now().minus(Duration.ofMinutes(10));
   private TestObserver instance;
   private JdbcPointInTimeService service;
@@ -55,21 +40,13 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
   @BeforeAll
   void createService() {
     service =
-        new JdbcPointInTimeService(
-            reader,
-            new ClusterViewReader(controlDatabase.dataSource()),
-            new PastSampleReader(controlDatabase.dataSource(), SampleRetentionPolicy.DEFAULT),
-            new ChartReader(
-                controlDatabase.dataSource(), "here", SampleRetentionPolicy.DEFAULT, TIME),
+        pointInTimeService(
             new FixedInventory() {
               @Override
               public List<Region> regions() {
                 return List.of(new Region("eu", "Frankfurt", 50.1, 8.6, "eu", List.of(), 1));
               }
-            },
-            new HistoryQueryLimiter(1, Duration.ZERO),
-            "here",
-            TIME);
+            });
   }
 
   @BeforeEach
@@ -123,8 +100,8 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
     recordView(1, "there", TestViews.deadPrimaryView());
     recordView(
         2, "there", TestViews.view("billing", Kind.DEGRADED, NodeState.PRIMARY, NodeState.DOWN));
-    instance.record(
-        event(3, "cluster:billing", "inventory.cluster_deleted", Map.of("name", "billing")));
+    Map<String, Object> billing = Map.of("name", "billing");
+    instance.record(event(atSecond(3), "cluster:billing", "inventory.cluster_deleted", billing));
     instance.awaitWritten();
 
     PastFleet pastFleet = service.fleet(atSecond(2.5));
@@ -145,7 +122,7 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
   @Test
   void viewEventsAreExcludedFromRecentEvents() throws InterruptedException {
     recordView(0, "here", TestViews.healthyView());
-    instance.record(event(1, "cluster:orders", "cluster.paused", Map.of()));
+    instance.record(event(atSecond(1), "cluster:orders", "cluster.paused", Map.of()));
     instance.awaitWritten();
 
     assertThat(instance.log.recent(10)).hasSize(1);
@@ -199,13 +176,13 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
     instance.awaitWritten();
 
     assertThatThrownBy(() -> service.fleet(atSecond(-1)))
-        .isInstanceOf(TimeOutOfRangeException.class)
+        .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("is before the stored history, which begins at " + atSecond(0));
     assertThatThrownBy(() -> service.cluster("orders", TIME.now().plusSeconds(60)))
-        .isInstanceOf(TimeOutOfRangeException.class)
+        .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("is in the future");
     assertThatThrownBy(() -> service.playback("orders", atSecond(-9), atSecond(-1)))
-        .isInstanceOf(TimeOutOfRangeException.class);
+        .isInstanceOf(InvalidInputException.class);
   }
 
   private String playbackInstance(double from, double to) {
@@ -227,18 +204,5 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
 
   private void recordView(double second, String instanceName, ClusterView view) {
     instance.record(TestViews.viewEvent(idGenerator.next(), atSecond(second), instanceName, view));
-  }
-
-  private DomainEvent event(
-      double second, String stream, String type, Map<String, Object> payload) {
-    return new DomainEvent(
-        idGenerator.next(),
-        stream,
-        type,
-        atSecond(second),
-        Actor.person("ann"),
-        null,
-        "It happened",
-        payload);
   }
 }

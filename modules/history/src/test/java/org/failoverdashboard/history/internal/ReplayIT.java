@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import org.failoverdashboard.common.StoredNames;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.SystemTime;
@@ -87,7 +88,7 @@ class ReplayIT extends StoredHistory {
       return new DomainEvent(
           ids.next(),
           DomainEvent.clusterStream("cluster-" + Objects.hashCode(incident) % 3),
-          "incident." + phase.name().toLowerCase(Locale.ROOT),
+          "incident." + StoredNames.of(phase).toLowerCase(Locale.ROOT),
           Instant.ofEpochSecond(1_800_000_000L, random.nextInt(1_000_000_000)),
           Actor.rule("primary-dead"),
           incident,

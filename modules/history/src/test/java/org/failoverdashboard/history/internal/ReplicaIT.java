@@ -1,13 +1,13 @@
 package org.failoverdashboard.history.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
@@ -183,15 +183,7 @@ class ReplicaIT {
   }
 
   private DomainEvent pauseEvent(String reason) {
-    DomainEvent event = events.event("cluster:orders", "cluster.paused", Map.of());
-    return new DomainEvent(
-        event.id(),
-        event.stream(),
-        event.type(),
-        TIME.now(),
-        Actor.person("ann"),
-        null,
-        reason,
-        event.payload());
+    DomainEvent event = events.userEvent("ann", "cluster.paused", reason, Map.of());
+    return with(event, DomainEvent::at, TIME.now());
   }
 }

@@ -2,10 +2,9 @@ package org.failoverdashboard.history.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import java.security.SecureRandom;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,38 +15,29 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
-import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.StoredNames;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.history.TestViews;
-import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainReport;
 import org.failoverdashboard.history.api.events.HashChainReport.InvalidEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.playback.PastCluster;
-import org.failoverdashboard.history.api.playback.TimeOutOfRangeException;
-import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.domain.events.PurgedEvents;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.NoteEvents;
-import org.failoverdashboard.history.internal.charts.ChartReader;
 import org.failoverdashboard.history.internal.events.JdbcEventStore;
-import org.failoverdashboard.history.internal.playback.ClusterViewReader;
-import org.failoverdashboard.history.internal.playback.HistoryQueryLimiter;
 import org.failoverdashboard.history.internal.playback.JdbcPointInTimeService;
-import org.failoverdashboard.history.internal.playback.PastSampleReader;
 import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -58,16 +48,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What goes after two years, and what stays all the same; by the program's own connection. */
 @Tag("storage")
 class RetentionIT extends StoredHistory {
-  private static final Time TIME = new SystemTime();
   private static final String ORDERS_STREAM = "cluster:orders";
 
-  private final IdGenerator idGenerator = new UuidV7(TIME, new SecureRandom());
   private final Instant now = TIME.now().truncatedTo(ChronoUnit.MICROS);
   private EventRetention retention;
+  private JdbcEventStore eventStore;
 
   @BeforeAll
-  void createRetention() {
+  void createServices() {
     retention = new EventRetention(controlDatabase.dataSource(), "here", idGenerator, TIME);
+    eventStore = new JdbcEventStore(controlDatabase.dataSource(), "here", idGenerator, TIME);
   }
 
   @BeforeEach
@@ -78,6 +68,7 @@ class RetentionIT extends StoredHistory {
   }
 
   @Test
+  @Tag("smoke")
   void purgesOldEventsAndKeepsChainsIntact() throws SQLException {
     appendNumbered(ORDERS_STREAM, 10, 800);
     appendNumbered("system", 3, 790);
@@ -184,16 +175,11 @@ class RetentionIT extends StoredHistory {
 
   @Test
   void closesDeletedClusterIncidentsOnceDespiteNameReuse() throws SQLException {
-    JdbcEventStore eventStore =
-        new JdbcEventStore(controlDatabase.dataSource(), "here", idGenerator, TIME);
     UUID left = begin(3);
     DomainEvent deletionEvent =
         event(2, ORDERS_STREAM, "inventory.cluster_deleted", Map.of("name", "orders"));
-    try (Connection connection = controlDatabase.dataSource().getConnection()) {
-      connection.setAutoCommit(false);
-      eventStore.append(connection, List.of(deletionEvent));
-      connection.commit();
-    }
+    Transactions.run(
+        controlDatabase.dataSource(), it -> eventStore.append(it, List.of(deletionEvent)));
     assertThat(incident(left).state()).isEqualTo(Incident.State.CLOSED);
 
     appendPhase(left, IncidentPhase.BLOCKED, 2);
@@ -212,8 +198,6 @@ class RetentionIT extends StoredHistory {
   /** Whoever told it is gone, or the control database was restored to a moment before its end. */
   @Test
   void abandonedIncidentEndsAtTheTimeTheClusterRecovered() throws SQLException {
-    JdbcEventStore eventStore =
-        new JdbcEventStore(controlDatabase.dataSource(), "here", idGenerator, TIME);
     appendView(4, "there", TestViews.healthyView());
     UUID incident = begin(3);
     appendView(2.9, "here", TestViews.deadPrimaryView());
@@ -226,7 +210,7 @@ class RetentionIT extends StoredHistory {
         "insert into open_incident values ('%s', '%s', 'p', now())"
             .formatted(new UUID(5, 5), incident));
     eventStore.closeAbandonedIncidents();
-    assertThat(incident(incident).endedAt()).as("whoever leads ends it").isNull();
+    assertThat(incident(incident).endedAt()).as("the leader ends it").isNull();
 
     controlDatabase.execute("truncate open_incident");
     eventStore.closeAbandonedIncidents();
@@ -237,8 +221,6 @@ class RetentionIT extends StoredHistory {
   /** As in a backup that was taken in the middle of it; its old primary is in no inventory. */
   @Test
   void abortedFailoverIncidentEndsAtTheTimeTheClusterRecovered() throws SQLException {
-    JdbcEventStore eventStore =
-        new JdbcEventStore(controlDatabase.dataSource(), "here", idGenerator, TIME);
     UUID incident = begin(3);
     appendView(2, "here", TestViews.healthyView());
     controlDatabase.execute(
@@ -249,7 +231,7 @@ class RetentionIT extends StoredHistory {
         """
             .formatted(incident, new UUID(5, 5)));
     eventStore.closeAbandonedIncidents();
-    assertThat(incident(incident).endedAt()).as("whoever leads ends it").isNull();
+    assertThat(incident(incident).endedAt()).as("the leader ends it").isNull();
 
     controlDatabase.execute("update failover set state = 'ABANDONED'");
     eventStore.closeAbandonedIncidents();
@@ -261,8 +243,8 @@ class RetentionIT extends StoredHistory {
     UUID incident = begin(800);
     appendPhase(incident, IncidentPhase.RECOVERED, 799);
     appendNumbered("system", 1, 800);
-    append(
-        event(0, "cluster:orders", NoteEvents.NOTE_ADDED, incident, Map.of("text", "Look again")));
+    DomainEvent note = event(0, ORDERS_STREAM, NoteEvents.NOTE_ADDED, Map.of("text", "Look again"));
+    append(with(note, DomainEvent::incident, incident));
 
     assertThat(retention.purge()).as("only what is not its own").isEqualTo(1);
     assertThat(reader.ofIncident(incident)).hasSize(3);
@@ -305,7 +287,7 @@ class RetentionIT extends StoredHistory {
     assertThat(describePastState(1)).isEqualTo(yesterdayState).contains("HEALTHY");
     assertThat(describePastState(700)).contains("HEALTHY");
     assertThatThrownBy(() -> describePastState(790))
-        .isInstanceOf(TimeOutOfRangeException.class)
+        .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("which begins at");
   }
 
@@ -359,12 +341,10 @@ class RetentionIT extends StoredHistory {
     appendNumbered(ORDERS_STREAM, 3, 0);
     assertThat(retention.purge()).isZero();
 
-    HistoryDatabase.execute(
-        controlDatabase.ownerDataSource(), "update event_keeping set days = 90");
+    Sql.execute(controlDatabase.ownerDataSource(), "update event_keeping set days = 90");
     assertThat(retention.purge()).isEqualTo(3);
     assertThatThrownBy(() ->
-            HistoryDatabase.execute(
-                controlDatabase.ownerDataSource(), "update event_keeping set days = 7"))
+            Sql.execute(controlDatabase.ownerDataSource(), "update event_keeping set days = 7"))
         .hasMessageContaining("at_least_30");
   }
 
@@ -413,7 +393,7 @@ class RetentionIT extends StoredHistory {
   void detectsUnloggedPurge() throws SQLException {
     appendNumbered(ORDERS_STREAM, 4, 800);
     appendNumbered("system", 4, 0);
-    HistoryDatabase.execute(controlDatabase.dataSource(), "select * from retire_events(100)");
+    Sql.execute(controlDatabase.dataSource(), "select * from retire_events(100)");
 
     assertThat(firstInvalidEvent().reason()).contains("records no deletion");
   }
@@ -433,7 +413,7 @@ class RetentionIT extends StoredHistory {
                 + " where stream = 'system' and version = 2)"
                 + " delete from event where stream = 'system' and version <= 2",
             "delete from event where stream = 'retention'")) {
-      assertThatThrownBy(() -> HistoryDatabase.execute(controlDatabase.ownerDataSource(), attempt))
+      assertThatThrownBy(() -> Sql.execute(controlDatabase.ownerDataSource(), attempt))
           .as(attempt)
           .hasMessageContaining("append-only");
     }
@@ -446,10 +426,6 @@ class RetentionIT extends StoredHistory {
     InvalidEvent first = report.first();
     assertThat(first).isNotNull();
     return first;
-  }
-
-  private HashChainReport verify(@Nullable Long maxPosition) throws SQLException {
-    return StandaloneHistory.verify(controlDatabase.dataSource(), maxPosition);
   }
 
   private String incidentJson(UUID incident) throws SQLException {
@@ -468,17 +444,7 @@ class RetentionIT extends StoredHistory {
 
   /** What was seen so many days ago, in words. */
   private String describePastState(double days) {
-    JdbcPointInTimeService service =
-        new JdbcPointInTimeService(
-            reader,
-            new ClusterViewReader(controlDatabase.dataSource()),
-            new PastSampleReader(controlDatabase.dataSource(), SampleRetentionPolicy.DEFAULT),
-            new ChartReader(
-                controlDatabase.dataSource(), "here", SampleRetentionPolicy.DEFAULT, TIME),
-            new FixedInventory(),
-            new HistoryQueryLimiter(1, Duration.ZERO),
-            "here",
-            TIME);
+    JdbcPointInTimeService service = pointInTimeService(new FixedInventory());
     List<String> descriptions = new ArrayList<>();
     for (PastCluster cluster : service.fleet(daysAgo(days)).clusters()) {
       descriptions.add(cluster.toString());
@@ -508,8 +474,9 @@ class RetentionIT extends StoredHistory {
   }
 
   private DomainEvent phaseEvent(UUID incident, IncidentPhase phase, double days) {
-    String type = "incident." + phase.name().toLowerCase(Locale.ROOT);
-    return event(days, ORDERS_STREAM, type, incident, Map.of("primary", "a"));
+    String type = "incident." + StoredNames.of(phase).toLowerCase(Locale.ROOT);
+    DomainEvent event = event(days, ORDERS_STREAM, type, Map.of("primary", "a"));
+    return with(event, DomainEvent::incident, incident);
   }
 
   private void appendView(double days, String instanceName, ClusterView view) throws SQLException {
@@ -517,24 +484,7 @@ class RetentionIT extends StoredHistory {
   }
 
   private DomainEvent event(double days, String stream, String type, Map<String, Object> payload) {
-    return event(days, stream, type, null, payload);
-  }
-
-  private DomainEvent event(
-      double days,
-      String stream,
-      String type,
-      @Nullable UUID incident,
-      Map<String, Object> payload) {
-    return new DomainEvent(
-        idGenerator.next(),
-        stream,
-        type,
-        daysAgo(days),
-        Actor.person("ann"),
-        incident,
-        "It happened",
-        payload);
+    return event(daysAgo(days), stream, type, payload);
   }
 
   private Instant daysAgo(double days) {

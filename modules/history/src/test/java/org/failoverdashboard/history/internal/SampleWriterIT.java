@@ -42,7 +42,7 @@ class SampleWriterIT {
       Thread thread = Thread.ofVirtual().start(writer);
       queue.offer(samples(start, 0, 1_000));
       TestObserver.await(() -> writer.status().waiting() == 0 && writer.status().storing());
-      assertThat(pauseCount).as("though nobody had made a partition").hasValue(0);
+      assertThat(pauseCount).as("although no partition had been created").hasValue(0);
       controlDatabase.kill();
       queue.offer(samples(start, 1_000, 2_000));
       TestObserver.await(() -> writer.status().journaled() == 2_000);

@@ -3,7 +3,6 @@ package org.failoverdashboard.history.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -20,10 +19,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.assertj.core.data.Offset;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.charts.Chart.Band;
 import org.failoverdashboard.history.api.charts.Chart.Point;
@@ -42,44 +39,32 @@ import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.monitoring.api.views.LagStages;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("storage")
-class SamplesIT {
-  private static final Time TIME = new SystemTime();
+class SamplesIT extends StoredHistory {
   private static final NodeId NODE = new NodeId(new UUID(1, 1));
   private static final NodeId OTHER_NODE = new NodeId(new UUID(1, 2));
 
   private final List<Incident> runningIncidents = new ArrayList<>();
-  private HistoryDatabase controlDatabase;
   private SampleStore store;
   private SampleMaintenance maintenance;
   private ChartReader charts;
   private Instant hour;
 
   @BeforeAll
-  void startServer(@TempDir Path directory) {
-    controlDatabase = new HistoryDatabase(directory);
+  void createServices() {
     store = new SampleStore(controlDatabase.dataSource(), "here");
     maintenance =
         new SampleMaintenance(
             controlDatabase.dataSource(), new Running(), SampleRetentionPolicy.DEFAULT, TIME);
     charts =
         new ChartReader(controlDatabase.dataSource(), "here", SampleRetentionPolicy.DEFAULT, TIME);
-  }
-
-  @AfterAll
-  void stopServer() {
-    controlDatabase.close();
   }
 
   @BeforeEach
@@ -128,7 +113,7 @@ class SamplesIT {
 
     List<Chart> chartsByResolution =
         IntStream.of(1, 20, 360)
-            .mapToObj(points -> charts.chartWithStages(NODE, null, hour, end, points))
+            .mapToObj(points -> charts.chart(NODE, null, hour, end, points, true))
             .toList();
 
     assertThat(chartsByResolution)
@@ -147,10 +132,7 @@ class SamplesIT {
 
     for (int points : new int[] {1, 20, 360}) {
       Point point =
-          charts
-              .chartWithStages(NODE, null, hour, hour.plusSeconds(3_600), points)
-              .points()
-              .getFirst();
+          charts.chart(NODE, null, hour, hour.plusSeconds(3_600), points, true).points().getFirst();
       assertThat(point.lagBytes()).isEqualTo(flatBand(5));
       assertThat(point.lagStages()).isNull();
     }
@@ -192,15 +174,8 @@ class SamplesIT {
   }
 
   private DomainEvent inventoryEvent(String action, int second) {
-    return new DomainEvent(
-        new UUID(9, second),
-        "cluster:recreated",
-        "inventory.cluster_" + action,
-        hour.plusSeconds(second),
-        Actor.person("admin"),
-        null,
-        "test",
-        Map.of());
+    String type = "inventory.cluster_" + action;
+    return event(hour.plusSeconds(second), "cluster:recreated", type, Map.of());
   }
 
   @Test
@@ -309,18 +284,10 @@ class SamplesIT {
   }
 
   private String explain(String sql) throws SQLException {
-    StringBuilder plan = new StringBuilder();
-    try (Connection connection = controlDatabase.dataSource().getConnection();
-        Statement statement = connection.createStatement()) {
-      statement.execute("set enable_seqscan = off");
-      statement.execute("set enable_bitmapscan = off");
-      try (ResultSet rows = statement.executeQuery("explain " + sql)) {
-        while (rows.next()) {
-          plan.append(rows.getString(1)).append('\n');
-        }
-      }
+    try (Connection connection = controlDatabase.dataSource().getConnection()) {
+      Sql.execute(connection, "set enable_seqscan = off", "set enable_bitmapscan = off");
+      return String.join("\n", Sql.list(connection, "explain " + sql, row -> row.getString(1)));
     }
-    return plan.toString();
   }
 
   @Test
@@ -422,13 +389,8 @@ class SamplesIT {
     runningIncidents.clear();
     controlDatabase.execute(
         "insert into cluster (id, name, policy) values ('" + new UUID(5, 5) + "', 'c', '{}')",
-        "insert into open_incident values ('"
-            + new UUID(5, 5)
-            + "', '"
-            + new UUID(6, 6)
-            + "', 'p', '"
-            + expiredTime.plus(Duration.ofMinutes(30))
-            + "')");
+        "insert into open_incident values ('%s', '%s', 'p', '%s')"
+            .formatted(new UUID(5, 5), new UUID(6, 6), expiredTime.plus(Duration.ofMinutes(30))));
     assertThat(maintenance.dropExpired()).isEmpty();
 
     controlDatabase.execute("delete from cluster");

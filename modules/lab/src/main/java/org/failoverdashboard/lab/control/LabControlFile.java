@@ -4,9 +4,8 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Properties;
+import org.failoverdashboard.embedded.FileOperations;
 import org.failoverdashboard.lab.LabException;
 
 /**
@@ -21,14 +20,7 @@ public record LabControlFile(int port, String token) {
   }
 
   void write(Path directory) throws IOException {
-    Path tempFile =
-        Files.createTempFile(
-            directory,
-            FILE_NAME,
-            ".new",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(tempFile, "port=%d%ntoken=%s%n".formatted(port, token));
-    Files.move(tempFile, directory.resolve(FILE_NAME), StandardCopyOption.REPLACE_EXISTING);
+    FileOperations.writeDurably(in(directory), "port=%d%ntoken=%s%n".formatted(port, token));
   }
 
   static LabControlFile read(Path directory) throws IOException {

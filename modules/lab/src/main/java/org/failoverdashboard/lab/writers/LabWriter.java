@@ -1,13 +1,19 @@
 package org.failoverdashboard.lab.writers;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
@@ -23,26 +29,29 @@ public final class LabWriter implements AutoCloseable {
   private static final Duration RECONNECT_DELAY = Duration.ofMillis(50);
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofMillis(250);
 
-  private final List<WriterSessionHolder> sessionHolders;
+  /** Beyond this number, the older half is forgotten. */
+  private static final int MAX_COMMITS = 1_000_000;
+
+  private final LabCluster cluster;
   private final Duration writeInterval;
+  private final Duration timeout;
   private final Time time;
-  private final AcknowledgedCommits acknowledgedCommits = new AcknowledgedCommits();
-  private final Thread thread;
+  private final AtomicLong nextRowId;
+  private final List<AcknowledgedCommit> commits = new ArrayList<>();
+  private final List<Thread> threads = new ArrayList<>();
+
+  /** Set while one node's thread writes, and counted down when its session fails. */
+  private final AtomicReference<@Nullable CountDownLatch> writing = new AtomicReference<>();
+
   private volatile boolean closed;
-  private volatile @Nullable WriterSessionHolder activeHolder;
-  private long nextRowId;
 
   private LabWriter(LabCluster cluster, Duration writeInterval, Duration timeout, Time time) {
-    this.sessionHolders =
-        cluster.nodes().stream()
-            .map(node ->
-                new WriterSessionHolder(node.name(), node.address(), cluster.writer(), timeout))
-            .toList();
+    this.cluster = cluster;
     this.writeInterval = writeInterval;
+    this.timeout = timeout;
     this.time = time;
     // Far apart from the ids of any writer before.
-    this.nextRowId = time.now().toEpochMilli() * 1_000_000;
-    this.thread = Thread.ofVirtual().name("writer of " + cluster.name()).unstarted(this::run);
+    this.nextRowId = new AtomicLong(time.now().toEpochMilli() * 1_000_000);
   }
 
   /**
@@ -55,20 +64,21 @@ public final class LabWriter implements AutoCloseable {
   public static LabWriter start(
       LabCluster cluster, Duration writeInterval, Duration timeout, Time time) {
     LabWriter writer = new LabWriter(cluster, writeInterval, timeout, time);
-    writer.thread.start();
-    writer.sessionHolders.forEach(
-        holder -> Thread.ofVirtual().start(() -> writer.keepSessionAlive(holder)));
+    for (LabNode node : cluster.nodes()) {
+      writer.threads.add(
+          Thread.ofVirtual().name("writer of " + node.name()).start(() -> writer.run(node)));
+    }
     return writer;
   }
 
   /** The commits so far, in their order. */
-  public List<AcknowledgedCommit> acknowledged() {
-    return acknowledgedCommits.all();
+  public synchronized List<AcknowledgedCommit> acknowledged() {
+    return List.copyOf(commits);
   }
 
   /** The latest commit; empty before the first. */
-  public Optional<AcknowledgedCommit> latest() {
-    return acknowledgedCommits.latest();
+  public synchronized Optional<AcknowledgedCommit> latest() {
+    return commits.isEmpty() ? Optional.empty() : Optional.of(commits.getLast());
   }
 
   /** The longest time without a commit between two; empty for fewer than two commits. */
@@ -89,93 +99,85 @@ public final class LabWriter implements AutoCloseable {
 
   /** Ids that were acknowledged and are missing on the node; asked behind its proxies. */
   public List<Long> lostRows(LabNode node) throws SQLException {
-    return acknowledgedCommits.missingOn(node).stream().map(AcknowledgedCommit::id).toList();
+    List<Long> ids = acknowledged().stream().map(AcknowledgedCommit::id).toList();
+    if (ids.isEmpty()) {
+      return ids;
+    }
+    try (Connection connection = node.server().connect("app")) {
+      String sql = "SELECT id FROM ticks WHERE id >= ?";
+      Set<Long> stored = Set.copyOf(Sql.list(connection, sql, row -> row.getLong(1), ids.get(0)));
+      return ids.stream().filter(id -> !stored.contains(id)).toList();
+    }
   }
 
   /** Stops writing; what was acknowledged can still be asked for. */
   @Override
   public void close() {
     closed = true;
-    thread.interrupt();
+    threads.forEach(Thread::interrupt);
     try {
-      thread.join(Duration.ofSeconds(5));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    sessionHolders.forEach(WriterSessionHolder::close);
-  }
-
-  private void run() {
-    try {
-      while (!closed) {
-        WriterSessionHolder holder = activeHolder;
-        activeHolder = holder == null ? findWritableNode() : writeRow(holder);
+      for (Thread thread : threads) {
+        thread.join(Duration.ofSeconds(5));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Returns the seat after a commit, null after a failure. */
-  private @Nullable WriterSessionHolder writeRow(WriterSessionHolder holder)
+  private void run(LabNode node) {
+    try {
+      while (!closed) {
+        try (WriterSession session =
+            WriterSession.open(node.address(), cluster.writer(), timeout)) {
+          CountDownLatch turn = new CountDownLatch(1);
+          while (!closed && !(session.isWritable() && writing.compareAndSet(null, turn))) {
+            pause(POLL_INTERVAL);
+          }
+          writeUntilFailure(node, session, turn);
+        } catch (SQLException _) {
+          pause(RECONNECT_DELAY);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** While another node writes, a session is only checked often enough to replace a broken one. */
+  private void pause(Duration withoutPrimary) throws InterruptedException {
+    CountDownLatch turn = writing.get();
+    if (turn == null) {
+      time.sleep(withoutPrimary);
+    } else {
+      var _ = turn.await(KEEP_ALIVE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void writeUntilFailure(LabNode node, WriterSession session, CountDownLatch turn)
       throws InterruptedException {
-    long nextWriteNanos = time.nanoTime() + writeInterval.toNanos();
-    long row = nextRowId++;
-    try {
-      holder.use(session -> {
-        session.commit(row, time.now());
-        return row;
-      });
-    } catch (SQLException e) {
-      return null;
-    }
-    acknowledgedCommits.add(new AcknowledgedCommit(row, time.nanoTime(), holder.node()));
-    Duration remainingDelay = Duration.ofNanos(nextWriteNanos - time.nanoTime());
-    if (remainingDelay.isPositive()) {
-      time.sleep(remainingDelay);
-    }
-    return holder;
-  }
-
-  /** Asks every node on a thread of its own until one takes writes. */
-  private WriterSessionHolder findWritableNode() throws InterruptedException {
-    CompletableFuture<WriterSessionHolder> writableHolder = new CompletableFuture<>();
-    for (WriterSessionHolder holder : sessionHolders) {
-      Thread.ofVirtual().start(() -> pollUntilWritable(holder, writableHolder));
-    }
-    try {
-      return writableHolder.get();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("unexpected failure", e);
-    }
-  }
-
-  private void pollUntilWritable(
-      WriterSessionHolder holder, CompletableFuture<WriterSessionHolder> writableHolder) {
-    try {
-      while (!closed && !writableHolder.isDone()) {
-        if (holder.isWritable()) {
-          writableHolder.complete(holder);
-          return;
-        }
-        time.sleep(holder.hasSession() ? POLL_INTERVAL : RECONNECT_DELAY);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /** Sessions end unnoticed while nobody uses them: when their node is copied anew, for one. */
-  private void keepSessionAlive(WriterSessionHolder holder) {
     try {
       while (!closed) {
-        if (holder != activeHolder) {
-          holder.isWritable();
+        long nextWriteNanos = time.nanoTime() + writeInterval.toNanos();
+        long row = nextRowId.getAndIncrement();
+        session.commit(row, time.now());
+        add(new AcknowledgedCommit(row, time.nanoTime(), node.name()));
+        Duration remainingDelay = Duration.ofNanos(nextWriteNanos - time.nanoTime());
+        if (remainingDelay.isPositive()) {
+          time.sleep(remainingDelay);
         }
-        time.sleep(KEEP_ALIVE_INTERVAL);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    } catch (SQLException _) {
+      // The node may still be the primary, so the caller reconnects without a pause.
+    } finally {
+      writing.set(null);
+      turn.countDown();
     }
+  }
+
+  private synchronized void add(AcknowledgedCommit commit) {
+    if (commits.size() == MAX_COMMITS) {
+      commits.subList(0, MAX_COMMITS / 2).clear();
+    }
+    commits.add(commit);
   }
 }

@@ -113,13 +113,9 @@ final class AddCommandOutput {
             .filter(finding -> severity(finding).forbidsFailover())
             .map(finding -> finding.path("check").asText())
             .toList();
-    // The verdict can be newer than the findings. Older servers do not send one.
-    if (blockingChecks.isEmpty() && readiness.has("verdict")) {
-      return cluster + " is not ready for failover: " + readiness.at("/verdict/reason").asText();
-    }
+    // The verdict can be newer than the findings.
     if (blockingChecks.isEmpty()) {
-      return cluster
-          + " would fail over, but commits would then block. Fix the problems listed above.";
+      return cluster + " is not ready for failover: " + readiness.at("/verdict/reason").asText();
     }
     return blockingChecks.equals(List.of(AUTOMATIC_FAILOVER_OFF))
         ? cluster

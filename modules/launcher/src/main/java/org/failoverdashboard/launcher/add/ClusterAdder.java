@@ -109,7 +109,7 @@ final class ClusterAdder {
   }
 
   private static String loseNothingPath(String cluster) {
-    return CLUSTERS_PATH + "/" + cluster + "/lose-nothing";
+    return CLUSTERS_PATH + "/" + cluster + "/synchronous-replication";
   }
 
   private String adminPassword() {
@@ -260,7 +260,7 @@ final class ClusterAdder {
                 serverArgument.port(),
                 urlEncode(options.user),
                 urlEncode(options.database));
-    return AddCommandOutput.setupInstructions(get("/api/v1/admission" + query));
+    return AddCommandOutput.setupInstructions(get("/api/v1/node-setup" + query));
   }
 
   /** Waits for a readiness check that started after the last change. */

@@ -17,10 +17,10 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.embedded.ControlDatabaseHandle;
 import org.failoverdashboard.embedded.Platform;
-import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.playback.InventoryVerification;
 import org.failoverdashboard.history.api.playback.InventoryVerification.Difference;
+import org.failoverdashboard.history.standalone.StandaloneHistory;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.DataOption;
@@ -96,7 +96,7 @@ public final class BackupCommand implements LauncherCommand {
             EventLog.BACKUP_STREAM,
             "system.backup_verified",
             time.now(),
-            Actor.person("./failover backup"),
+            Actor.user("./failover backup"),
             null,
             "A backup was written to %s on %s, and verified".formatted(file, Platform.hostName()),
             Map.of("file", file.toString()));

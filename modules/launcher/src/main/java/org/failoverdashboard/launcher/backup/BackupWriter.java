@@ -10,8 +10,8 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.Transactions;
-import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainReport;
+import org.failoverdashboard.history.standalone.StandaloneHistory;
 
 /** Writes a consistent snapshot of a running control database to a backup file. */
 record BackupWriter(DataSource controlDatabase) {

@@ -13,7 +13,7 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.history.api.StandaloneHistory;
+import org.failoverdashboard.history.standalone.StandaloneHistory;
 
 /**
  * Pauses all automatic actions in a restored database, because its terms and primaries may be out
@@ -21,7 +21,7 @@ import org.failoverdashboard.history.api.StandaloneHistory;
  */
 final class PauseAfterRestore implements BackupLoader.Amendment {
   /** A restore runs locally, without a signed-in user. */
-  private static final Actor ACTOR = Actor.person("./failover restore");
+  private static final Actor ACTOR = Actor.user("./failover restore");
 
   /** Timed pauses are replaced, because they would resume a cluster without a review. */
   private static final String END_TIMED_PAUSES_SQL =

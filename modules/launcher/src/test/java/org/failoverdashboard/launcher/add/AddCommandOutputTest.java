@@ -81,9 +81,11 @@ class AddCommandOutputTest {
   }
 
   @Test
-  void blockedCommitsFindingStillPredictsFailover() throws JsonProcessingException {
-    assertThat(report("false", NO_REWIND_FINDING.replace("LONG_WAY_BACK", "HOLDS_WRITES_UP")))
-        .contains("billing would fail over, but commits would then block.");
+  void printsTheVerdictIfNoFindingBlocksFailover() throws JsonProcessingException {
+    String finding = NO_REWIND_FINDING.replace("LONG_WAY_BACK", "HOLDS_WRITES_UP");
+
+    assertThat(report("false,'verdict':{'reason':'Commits would block.'}", finding))
+        .endsWith("billing is not ready for failover: Commits would block.");
   }
 
   @Test
@@ -98,8 +100,8 @@ class AddCommandOutputTest {
   void printsValidationErrorsByField() throws JsonProcessingException {
     assertThat(
             ApiClient.describeProblem(
-                json("{'detail':'d','errors':[{'field':'host','reason':'is away'}]}")))
-        .isEqualTo("host is away");
+                json("{'detail':'d','errors':[{'field':'host','reason':'is unavailable'}]}")))
+        .isEqualTo("host is unavailable");
     assertThat(ApiClient.describeProblem(json("{'detail':'Not now.','errors':[]}")))
         .isEqualTo("Not now.");
   }

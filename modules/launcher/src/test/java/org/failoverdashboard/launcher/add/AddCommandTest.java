@@ -51,7 +51,7 @@ class AddCommandTest {
     server.start();
     responses.put("GET /inventory", "{\"clusters\":[]}");
     responses.put(
-        "GET /admission", "{\"sql\":\"CREATE ROLE x;\",\"command\":\"echo 'hostssl x'\"}");
+        "GET /node-setup", "{\"sql\":\"CREATE ROLE x;\",\"command\":\"echo 'hostssl x'\"}");
     responses.put("POST /clusters", "{}");
     responses.put("GET /clusters/billing", "{}");
     responses.put(
@@ -170,7 +170,8 @@ class AddCommandTest {
     assertThat(sentRequests).noneMatch(request -> request.startsWith("POST /clusters {"));
     assertThat(queries)
         .as("a host may have several servers, each with a pg_hba.conf")
-        .anySatisfy(query -> assertThat(query).startsWith("GET /admission?").contains("port=5432"));
+        .anySatisfy(
+            query -> assertThat(query).startsWith("GET /node-setup?").contains("port=5432"));
     runAdd("--incomplete", "on");
     assertThat(sentRequests.getLast()).startsWith("POST /clusters {");
   }
@@ -191,19 +192,20 @@ class AddCommandTest {
 
   @Test
   void loseNothingOptionEnablesSynchronousReplication() {
-    responses.put("GET /clusters/billing/lose-nothing", "{\"summary\":\"Commits wait.\"}");
+    responses.put(
+        "GET /clusters/billing/synchronous-replication", "{\"summary\":\"Commits wait.\"}");
     responses.put("GET /inventory", INVENTORY_JSON);
     String[] bothOptions = {"--lose-nothing", "on", "--automatic", "on"};
     assertThatThrownBy(() -> runAdd(bothOptions)).isInstanceOf(LauncherException.class);
     assertThat(sentRequests).as("the policy stays where servers refuse").hasSize(1);
     sentRequests.clear();
-    responses.put("POST /clusters/billing/lose-nothing", "{}");
+    responses.put("POST /clusters/billing/synchronous-replication", "{}");
 
     runAdd(bothOptions);
 
     assertThat(sentRequests)
         .containsExactly(
-            "POST /clusters/billing/lose-nothing {}",
+            "POST /clusters/billing/synchronous-replication {}",
             "PUT /clusters/billing/policy {\"automatic_failover\":true,\"warm_up_ms\":7}");
     assertThatThrownBy(() -> runAdd("--lose-nothing", "on", "--max-loss-bytes", "7"))
         .hasMessageContaining("Choose one");
@@ -211,7 +213,8 @@ class AddCommandTest {
 
   @Test
   void enablesAutomaticFailoverOnlyAfterSynchronousReplication() {
-    responses.put("GET /clusters/billing/lose-nothing", "{\"summary\":\"Commits wait.\"}");
+    responses.put(
+        "GET /clusters/billing/synchronous-replication", "{\"summary\":\"Commits wait.\"}");
     responses.put("POST /clusters/discover", DISCOVERY_JSON.formatted(true));
 
     assertThatThrownBy(() -> runAdd("--lose-nothing", "on", "--automatic", "on"))
@@ -222,7 +225,7 @@ class AddCommandTest {
         .singleElement()
         .asString()
         .contains("\"automatic_failover\":false");
-    assertThat(sentRequests.getLast()).startsWith("POST /clusters/billing/lose-nothing");
+    assertThat(sentRequests.getLast()).startsWith("POST /clusters/billing/synchronous-replication");
   }
 
   @Test
@@ -280,13 +283,13 @@ class AddCommandTest {
   @Test
   void disablingLoseNothingOptionRestoresPreviousSettings() {
     responses.put("GET /inventory", INVENTORY_JSON);
-    responses.put("DELETE /clusters/billing/lose-nothing", "{\"changes\":[]}");
+    responses.put("DELETE /clusters/billing/synchronous-replication", "{\"changes\":[]}");
 
     runAdd("--lose-nothing", "off", "--max-loss-bytes", "7");
 
     assertThat(sentRequests)
         .containsExactly(
-            "DELETE /clusters/billing/lose-nothing",
+            "DELETE /clusters/billing/synchronous-replication",
             "PUT /clusters/billing/policy"
                 + " {\"automatic_failover\":false,\"warm_up_ms\":7,\"max_loss_bytes\":7}");
   }

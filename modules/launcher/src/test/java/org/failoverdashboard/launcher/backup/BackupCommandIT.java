@@ -13,7 +13,6 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -28,6 +27,7 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
@@ -37,10 +37,10 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.fixtures.ControlPostgres;
 import org.failoverdashboard.fixtures.TempDirectories;
-import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.api.playback.InventoryVerification;
+import org.failoverdashboard.history.standalone.StandaloneHistory;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -151,7 +151,7 @@ class BackupCommandIT {
                     i % 2 == 0 ? "system" : "cluster:orders",
                     "test.happened",
                     NOW.plusMillis(i),
-                    Actor.person("ann"),
+                    Actor.user("ann"),
                     null,
                     "It happened",
                     Map.of("number", i)))
@@ -317,7 +317,8 @@ class BackupCommandIT {
       }
       String isolation =
           Transactions.snapshot(
-              pooledSource, connection -> queryText(connection, "show transaction_isolation"));
+              pooledSource,
+              it -> Sql.one(it, "show transaction_isolation", row -> row.getString(1)));
       assertThat(isolation).isEqualTo("repeatable read");
 
       BackupManifest pooledManifest =
@@ -328,14 +329,6 @@ class BackupCommandIT {
         assertThat(queryStrings(pooledSource, "show default_transaction_isolation"))
             .containsExactly("read committed");
       }
-    }
-  }
-
-  private static String queryText(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      row.next();
-      return row.getString(1);
     }
   }
 
@@ -504,10 +497,8 @@ class BackupCommandIT {
   }
 
   private DataSource source(String database) {
-    PGSimpleDataSource source = new PGSimpleDataSource();
-    source.setUrl(server.jdbcUrl(database));
-    source.setUser("postgres");
-    source.setPassword("secret");
+    PGSimpleDataSource source = server.dataSource();
+    source.setDatabaseName(database);
     return source;
   }
 }

@@ -8,9 +8,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.Statement;
 import java.util.Map;
 import java.util.zip.ZipFile;
 import javax.sql.DataSource;
@@ -125,22 +122,13 @@ final class ControlDatabaseUpgradeIT {
         BackupArchive before = BackupArchive.open(BACKUP)) {
       server.start();
       DataSource source = source(server, currentSettings.superuser(), currentSettings.password());
-      try (Connection connection = source.getConnection();
-          Statement statement = connection.createStatement();
-          ResultSet events =
-              statement.executeQuery(
-                  "select id from event where stream not like 'view:%' and position <= "
-                      + last.path("position")
-                      + " order by position")) {
-        int count = 0;
-        String id = "";
-        while (events.next()) {
-          count++;
-          id = events.getString(1);
-        }
-        assertThat(count).isEqualTo(expected.path("events").asInt());
-        assertThat(id).isEqualTo(last.path("id").asText());
-      }
+      assertThat(
+              SqlClient.on(source)
+                  .texts(
+                      "select id from event where stream not like 'view:%%' and position <= %s order by position"
+                          .formatted(last.path("position"))))
+          .hasSize(expected.path("events").asInt())
+          .endsWith(last.path("id").asText());
       BackupManifest now =
           new BackupWriter(source).write(directory.resolve("now.backup"), TIME.now());
       assertThat(now.tables()).isEqualTo(before.manifest().tables());

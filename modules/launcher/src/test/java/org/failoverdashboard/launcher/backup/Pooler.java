@@ -1,8 +1,6 @@
 package org.failoverdashboard.launcher.backup;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +12,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.embedded.Signal;
+import org.failoverdashboard.fixtures.Eventually;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Debian's PgBouncer in transaction mode, which gives its sessions out in turn. */
@@ -27,7 +26,7 @@ final class Pooler implements AutoCloseable {
   private final int port = PortAllocator.shared().next();
   private final ChildProcess process;
 
-  Pooler(Path directory, PostgresServer server) throws IOException, InterruptedException {
+  Pooler(Path directory, PostgresServer server) throws IOException {
     Path home = Files.createDirectory(directory.resolve("pooler"));
     Path settings =
         Files.writeString(
@@ -56,25 +55,11 @@ final class Pooler implements AutoCloseable {
             Map.of(),
             home,
             directory.resolve("pooler.log"));
-    awaitListening();
+    Eventually.holds(process::logTail, TIMEOUT, () -> process.logTail().contains("process up"));
   }
 
   static boolean isInstalled() {
     return Files.exists(EXECUTABLE);
-  }
-
-  private void awaitListening() throws InterruptedException {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (true) {
-      try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
-        return;
-      } catch (IOException notListening) {
-        if (System.nanoTime() - end > 0 || !process.isAlive()) {
-          throw new IllegalStateException(process.logTail(), notListening);
-        }
-        Thread.sleep(20);
-      }
-    }
   }
 
   /** As the tools reach it with {@code FAILOVER_DB_PREPARE_THRESHOLD=0}. */

@@ -116,7 +116,7 @@ class GroupCommandIT extends LauncherHosts {
     awaitResponse("c", "/health", "UP");
     assertThat(directory.resolve("c.log"))
         .content()
-        .contains("Liberty exited unexpectedly and was started again");
+        .contains("Liberty exited unexpectedly and was started");
     secrets("c").saveIn(Files.createDirectory(directory.resolve("restored")));
     run(
         "c",

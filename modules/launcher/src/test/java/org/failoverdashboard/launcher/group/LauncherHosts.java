@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,23 +12,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.InstallationSecrets;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.embedded.Signal;
 import org.failoverdashboard.fixtures.Eventually;
-import org.failoverdashboard.fixtures.TempDirectories;
+import org.failoverdashboard.fixtures.deployment.Commands;
+import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.lab.DashboardClient;
-import org.failoverdashboard.lab.LabException;
-import org.failoverdashboard.launcher.Main;
 import org.junit.jupiter.api.AfterEach;
 
 /** Runs launcher processes as three hosts on loopback addresses, beside one monitored node. */
-abstract class LauncherHosts {
+public abstract class LauncherHosts {
   static final Map<String, String> HOSTS =
       Map.of("a", "127.0.0.11", "b", "127.0.0.12", "c", "127.0.0.13");
   static final String INVENTORY =
@@ -40,40 +38,53 @@ abstract class LauncherHosts {
         - {name: one, region: a, role: primary, host: 127.0.0.1, port: %d, user: postgres, password: secret}
       """;
 
-  final Path directory = TempDirectories.passable("failover-group");
-  final int httpPort = PortAllocator.shared().next();
-  final int httpsPort = PortAllocator.shared().next();
-  final Map<String, ChildProcess> running = new HashMap<>();
-  final Map<String, String> settings = new HashMap<>();
-  String standardInput = "";
+  protected final Deployment deployment = Deployment.temporary(Path.of("../.."));
+  protected final Path directory = deployment.directory();
+  final int httpPort = Deployment.freePort();
+  final int httpsPort = Deployment.freePort();
+  protected final Map<String, ChildProcess> running = new HashMap<>();
+  protected final Map<String, String> settings = new HashMap<>();
+  protected String standardInput = "";
 
   /** The start script of each host that runs another release than this build. */
   final Map<String, Path> releases = new HashMap<>();
 
   final PostgresServer node =
-      new PostgresServer(
-          PostgresSettings.of(
-              "one", directory.resolve("node"), PortAllocator.shared().next(), "secret"),
-          new SystemTime());
+      deployment.own(
+          new PostgresServer(
+              PostgresSettings.of(
+                  "one", directory.resolve("node"), Deployment.freePort(), "secret"),
+              deployment.time()));
 
   @AfterEach
-  void stop() {
+  protected void stop() {
     running.values().forEach(ChildProcess::killTree);
-    node.close();
-    TempDirectories.delete(directory);
+    deployment.close();
   }
 
-  static String identity(String host) {
-    return " --name %1$s --region %1$s --address %2$s".formatted(host, HOSTS.get(host));
+  /** A group has a fixed port, so classes that can run at once need different addresses. */
+  protected String address(String host) {
+    return HOSTS.get(host);
+  }
+
+  /** Returns the command line that replaces {@code failover} for these arguments. */
+  protected List<String> program(String host, String arguments) {
+    return releases.containsKey(host)
+        ? List.of(releases.get(host).toString())
+        : Commands.launcher(Path.of("../.."));
+  }
+
+  protected String identity(String host) {
+    return " --name %1$s --region %1$s --address %2$s".formatted(host, address(host));
   }
 
   InstallationSecrets secrets(String host) {
     return InstallationSecrets.in(directory.resolve(host));
   }
 
-  DashboardClient api(String host) {
+  protected DashboardClient api(String host) {
     return DashboardClient.of(
-        URI.create("http://" + HOSTS.get(host) + ":" + httpPort), secrets(host).adminPassword());
+        URI.create("http://" + address(host) + ":" + httpPort), secrets(host).adminPassword());
   }
 
   void awaitResponse(String host, String path, String expected) {
@@ -87,16 +98,12 @@ abstract class LauncherHosts {
           assertThat(running.get(host).awaitExit(Duration.ofMillis(500)))
               .as(running.get(host).logTail())
               .isFalse();
-          try {
-            return client.get(path).toString().contains(expected);
-          } catch (LabException _) {
-            return false;
-          }
+          return client.find(path).toString().contains(expected);
         });
   }
 
-  void start(String host, String arguments) throws IOException {
-    running.put(host, launch(host, arguments, host + ".log"));
+  protected void start(String host, String arguments) throws IOException {
+    running.put(host, launch(host, arguments, directory.resolve(host + ".log")));
   }
 
   void stop(String host) {
@@ -104,37 +111,31 @@ abstract class LauncherHosts {
     assertThat(running.get(host).awaitExit(Eventually.TIMEOUT)).isTrue();
   }
 
-  String run(String host, int exitCode, String arguments) throws IOException {
-    ChildProcess command = launch(host, arguments, "commands.log");
+  protected String run(String host, int exitCode, String arguments) throws IOException {
+    Path log = Files.createTempFile(directory, "command", ".log");
+    ChildProcess command = launch(host, arguments, log);
     assertThat(command.awaitExit(Duration.ofMinutes(8))).isTrue();
     assertThat(command.exitCode()).as(command.logTail()).isEqualTo(exitCode);
-    return command.logTail();
+    return Files.readString(log);
   }
 
-  private ChildProcess launch(String host, String arguments, String log) throws IOException {
+  private ChildProcess launch(String host, String arguments, Path log) throws IOException {
     List<String> command =
         new ArrayList<>(List.of("bash", "-c", "exec \"$@\" <<<\"$0\"", standardInput));
-    command.addAll(
-        releases.containsKey(host)
-            ? List.of(releases.get(host).toString())
-            : List.of(
-                System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "-Dfailover.repository=../..",
-                "-cp",
-                "target/classes:target/lib/*",
-                Main.class.getName()));
-    command.addAll(List.of(arguments.split(" ")));
+    command.addAll(program(host, arguments));
+    Pattern.compile("\"[^\"]*\"|\\S+")
+        .matcher(arguments)
+        .results()
+        .forEach(word -> command.add(word.group().replace("\"", "")));
     Map<String, String> environment = new HashMap<>(settings);
     environment.putAll(
         Map.of(
             "FAILOVER_DATA",
             directory.resolve(host).toString(),
             "FAILOVER_HTTP_HOST",
-            HOSTS.get(host),
+            address(host),
             "FAILOVER_HTTPS_HOST",
-            HOSTS.get(host),
+            address(host),
             "FAILOVER_HTTP_PORT",
             "" + httpPort,
             "FAILOVER_HTTPS_PORT",
@@ -145,11 +146,7 @@ abstract class LauncherHosts {
             "small"));
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     return ChildProcess.start(
-        new ProcessUser.CurrentOsUser(),
-        command,
-        environment,
-        Path.of("."),
-        directory.resolve(log));
+        new ProcessUser.CurrentOsUser(), command, environment, Path.of("."), log);
   }
 
   /** Returns the join token. */
@@ -157,7 +154,7 @@ abstract class LauncherHosts {
     return tokenIn(run("a", 0, "group create --no-start" + identity("a")));
   }
 
-  static String tokenIn(String output) {
+  protected static String tokenIn(String output) {
     return Pattern.compile("fd1\\S+").matcher(output).results().findFirst().orElseThrow().group();
   }
 }

@@ -55,7 +55,7 @@ public final class ClusterDiagnoser {
       return createDiagnosis(
           Kind.TWO_PRIMARIES,
           null,
-          "%s came back as a primary and is not fenced yet; it has no synchronous standby, so it cannot acknowledge commits; keep %s as the primary"
+          "%s returned as a primary and is not fenced yet; it has no synchronous standby, so it cannot acknowledge commits; keep %s as the primary"
               .formatted(joinNames(otherWriters), primaryName));
     }
     Diagnosis diagnosis =

@@ -24,9 +24,6 @@ public final class WriteStallDetector {
   /** The wait of a commit for synchronous standbys (PostgreSQL manual, 27.2.3). */
   public static final String SYNC_REP_WAIT_EVENT = "IPC/SyncRep";
 
-  /** An older test write says nothing about the current commit time. */
-  private static final Duration MAX_COMMIT_TIME_AGE = Duration.ofSeconds(30);
-
   /**
    * @param kind {@link Kind#PRIMARY_REJECTING}, {@link Kind#COMMITS_STALLED} or {@link
    *     Kind#WRITES_STALLED}
@@ -49,7 +46,7 @@ public final class WriteStallDetector {
       return Optional.of(missingStandbysStall(cluster, primary));
     }
     return Optional.ofNullable(primary.writes().check())
-        .filter(check -> !isCheckExpired(check, policy, nowNanos))
+        .filter(check -> !check.isExpired(policy, nowNanos))
         .flatMap(check -> detectFromCheck(cluster, primary, check, policy.writeStallLimit()))
         .filter(stall ->
             stall.kind() != Kind.COMMITS_STALLED
@@ -85,36 +82,6 @@ public final class WriteStallDetector {
   /** The detail is either the server's message or the kind's description, which has no subject. */
   private static String describeCause(FailureKind kind, String detail) {
     return detail.startsWith(kind.description()) ? "the server " + detail : detail;
-  }
-
-  /** See {@link org.failoverdashboard.monitoring.api.observations.Diagnosis#commitTime}. */
-  public static Optional<Duration> commitTime(
-      ClusterObservations cluster, NodeObservations primary, long nowNanos) {
-    Policy policy = cluster.cluster().policy();
-    WriteCheck check = primary.writes().check();
-    if (check == null
-        || isCheckExpired(check, policy, nowNanos)
-        || nowNanos - check.toldNanos() > MAX_COMMIT_TIME_AGE.toNanos()) {
-      return Optional.empty();
-    }
-    return switch (check.result()) {
-      case WriteCheck.Accepted(Duration writeTime) -> {
-        // The write is one statement, so it takes one round trip, like a probe.
-        Duration roundTrip = primary.current().map(ServerState::roundTrip).orElse(Duration.ZERO);
-        yield Optional.of(
-            writeTime.compareTo(roundTrip) > 0 ? writeTime.minus(roundTrip) : Duration.ZERO);
-      }
-      case WriteCheck.Stuck _, WriteCheck.Unconfirmed _ -> Optional.of(policy.writeStallLimit());
-      case WriteCheck.Refused _, WriteCheck.NoRoom _, WriteCheck.Fenced _ -> Optional.empty();
-    };
-  }
-
-  private static boolean isCheckExpired(WriteCheck check, Policy policy, long nowNanos) {
-    if (policy.writeProbeInterval().isZero()) {
-      return true;
-    }
-    Duration maxCheckAge = policy.writeProbeInterval().plus(policy.writeStallLimit());
-    return nowNanos - check.toldNanos() > 2 * maxCheckAge.toNanos();
   }
 
   private static Optional<Stall> detectFromCheck(

@@ -20,8 +20,16 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and changes {@code wal_receiver_timeout} on standbys over their control connections. */
-final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
+/**
+ * Reads and changes {@code wal_receiver_timeout} on standbys over their control connections.
+ *
+ * @param threadStarter starts a thread of that name
+ */
+record JdbcReceiverTimeouts(
+    NodeConnections connections,
+    ImmediateProbe immediateProbe,
+    BiConsumer<String, Runnable> threadStarter)
+    implements KeepaliveRequester.Standbys {
   /** Probes a node now and records the result. */
   @FunctionalInterface
   interface ImmediateProbe {
@@ -37,22 +45,6 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
        where name = 'wal_receiver_timeout' and sourcefile like '%postgresql.auto.conf' or {unread}
       """
           .replace("{unread}", FileSettingsSql.PARSE_ERROR_CONDITION);
-
-  private final NodeConnections connections;
-  private final ImmediateProbe immediateProbe;
-  private final BiConsumer<String, Runnable> threadStarter;
-
-  /**
-   * @param threadStarter starts a thread of that name
-   */
-  JdbcReceiverTimeouts(
-      NodeConnections connections,
-      ImmediateProbe immediateProbe,
-      BiConsumer<String, Runnable> threadStarter) {
-    this.connections = connections;
-    this.immediateProbe = immediateProbe;
-    this.threadStarter = threadStarter;
-  }
 
   @Override
   public @Nullable String timeout(Node standby) throws NodeException, InterruptedException {

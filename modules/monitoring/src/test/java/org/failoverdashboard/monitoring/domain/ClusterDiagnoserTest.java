@@ -13,7 +13,6 @@ import static org.failoverdashboard.monitoring.ServerStates.withReceiverName;
 import java.time.Duration;
 import java.time.Instant;
 import org.failoverdashboard.monitoring.ObservationScenario;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
@@ -42,9 +41,7 @@ class ClusterDiagnoserTest {
   @Test
   void evidenceMentionsMissingStandbyForSingleNode() {
     ObservationScenario singleNode = ObservationScenario.healthy("eu");
-    assertThat(
-            ClusterDiagnoser.diagnose(singleNode.observations(), singleNode.nowNanos()).evidence())
-        .isEqualTo("eu accepts writes and has no standby");
+    assertThat(singleNode.diagnosis().evidence()).isEqualTo("eu accepts writes and has no standby");
   }
 
   @Test
@@ -52,7 +49,7 @@ class ClusterDiagnoserTest {
     observationScenario.at(250).responds("us", disconnectedStandby("0/1000"));
 
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.DEGRADED);
-    assertThat(diagnose(observationScenario).evidence()).isEqualTo("not streaming: us");
+    assertThat(observationScenario.diagnosis().evidence()).isEqualTo("not streaming: us");
   }
 
   @Test
@@ -66,8 +63,8 @@ class ClusterDiagnoserTest {
   void diagnosesTwoPrimariesWhenTwoNodesAcceptWrites() {
     observationScenario.at(250).responds("us", primary("0/2000"));
 
-    assertThat(diagnose(observationScenario).kind()).isEqualTo(Kind.TWO_PRIMARIES);
-    assertThat(diagnose(observationScenario).evidence()).contains("eu", "us");
+    assertThat(observationScenario.diagnosis().kind()).isEqualTo(Kind.TWO_PRIMARIES);
+    assertThat(observationScenario.diagnosis().evidence()).contains("eu", "us");
   }
 
   @Test
@@ -90,7 +87,7 @@ class ClusterDiagnoserTest {
     observationScenario.at(500).fails("eu", kind).responds("us", primary("0/2000"));
 
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.TWO_PRIMARIES);
-    assertThat(diagnose(observationScenario).evidence())
+    assertThat(observationScenario.diagnosis().evidence())
         .contains("former primary eu is running again", "may be accepting writes alongside us");
   }
 
@@ -162,7 +159,7 @@ class ClusterDiagnoserTest {
     observationScenario.withoutPrimary();
 
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
-    assertThat(diagnose(observationScenario).primary())
+    assertThat(observationScenario.diagnosis().primary())
         .isEqualTo(observationScenario.observations("eu").node().id());
   }
 
@@ -173,7 +170,7 @@ class ClusterDiagnoserTest {
     standbys.responds("eu", standbyOf("other", "0/1000")).responds("us", standbyOf("eu", "0/1000"));
 
     assertThat(diagnosisKind(standbys)).isEqualTo(Kind.FOLLOWING);
-    assertThat(diagnose(standbys).evidence())
+    assertThat(standbys.diagnosis().evidence())
         .startsWith("replicating from a server outside this cluster: eu streams from other");
 
     standbys.at(250).fails("us", FailureKind.REFUSED);
@@ -188,7 +185,7 @@ class ClusterDiagnoserTest {
     observationScenario.at(250).fails("eu", FailureKind.REFUSED).withoutPrimary();
 
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
-    assertThat(diagnose(observationScenario).primary()).isNull();
+    assertThat(observationScenario.diagnosis().primary()).isNull();
   }
 
   @Test
@@ -236,7 +233,7 @@ class ClusterDiagnoserTest {
     disconnectStandbysAt(251);
 
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(diagnose(observationScenario).evidence()).contains("eu", "us, ap");
+    assertThat(observationScenario.diagnosis().evidence()).contains("eu", "us, ap");
   }
 
   @Test
@@ -247,9 +244,7 @@ class ClusterDiagnoserTest {
         .at(260)
         .responds("us", disconnectedStandby("0/1"));
 
-    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnose(observationScenario).evidence())
-        .endsWith("waiting for confirmation from ap");
+    assertDiagnosis(Kind.PRIMARY_SUSPECTED, "waiting for confirmation from ap");
   }
 
   @Test
@@ -259,9 +254,7 @@ class ClusterDiagnoserTest {
         .fails("eu", FailureKind.REFUSED)
         .responds("ap", disconnectedStandby("0/1000"));
     observationScenario.at(252).responds("us", standbyOf("eu", "0/1000"));
-    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnose(observationScenario).evidence())
-        .endsWith("still replicating to us; checking again");
+    assertDiagnosis(Kind.PRIMARY_SUSPECTED, "still replicating to us; checking again");
 
     observationScenario.at(254).responds("us", disconnectedStandby("0/1000"));
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
@@ -284,7 +277,7 @@ class ClusterDiagnoserTest {
     disconnectStandbysAt(499);
 
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnose(observationScenario).evidence())
+    assertThat(observationScenario.diagnosis().evidence())
         .contains("(for 499 ms; the timeout is 500 ms)");
   }
 
@@ -305,9 +298,7 @@ class ClusterDiagnoserTest {
     observationScenario.at(100).fails("eu", FailureKind.TIMED_OUT);
     observationScenario.at(400).responds("us", standbyOf("eu", "0/2000"));
     disconnectStandbysAt(700);
-    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnose(observationScenario).evidence())
-        .endsWith("a moment ago it was still replicating to us");
+    assertDiagnosis(Kind.PRIMARY_SUSPECTED, "a moment ago it was still replicating to us");
 
     disconnectStandbysAt(901);
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
@@ -334,8 +325,7 @@ class ClusterDiagnoserTest {
     observationScenario.at(700).responds("us", standbyOf("eu", "0/2000"));
     observationScenario.responds("ap", disconnectedStandby("0/2000"));
 
-    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_UNREACHABLE);
-    assertThat(diagnose(observationScenario).evidence()).endsWith("it is still replicating to us");
+    assertDiagnosis(Kind.PRIMARY_UNREACHABLE, "it is still replicating to us");
   }
 
   @Test
@@ -365,9 +355,7 @@ class ClusterDiagnoserTest {
     observationScenario.at(10_061).fails("eu", FailureKind.REFUSED);
     disconnectStandbysAt(10_100);
 
-    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnose(observationScenario).evidence())
-        .endsWith("no reachable standby was streaming from it");
+    assertDiagnosis(Kind.PRIMARY_SUSPECTED, "no reachable standby was streaming from it");
   }
 
   @Test
@@ -378,8 +366,7 @@ class ClusterDiagnoserTest {
     observationScenario.at(10_061).fails("eu", FailureKind.REFUSED);
     disconnectStandbysAt(10_100);
 
-    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(diagnose(observationScenario).evidence()).endsWith("the failure is confirmed by ap");
+    assertDiagnosis(Kind.PRIMARY_DEAD, "the failure is confirmed by ap");
   }
 
   @Test
@@ -437,8 +424,7 @@ class ClusterDiagnoserTest {
     observationScenario.at(30_010).fails("us", FailureKind.REFUSED);
     observationScenario.at(30_030).responds("ap", disconnectedStandby("0/1000"));
 
-    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(diagnose(observationScenario).evidence()).endsWith("the failure is confirmed by ap");
+    assertDiagnosis(Kind.PRIMARY_DEAD, "the failure is confirmed by ap");
   }
 
   @Test
@@ -476,9 +462,7 @@ class ClusterDiagnoserTest {
         .at(5_100)
         .fails("eu", FailureKind.RESET);
     disconnectStandbysAt(5_499);
-    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnose(observationScenario).evidence())
-        .endsWith("it responded a moment ago, checking again");
+    assertDiagnosis(Kind.PRIMARY_SUSPECTED, "it responded a moment ago, checking again");
 
     observationScenario.at(5_501).fails("eu", FailureKind.RESET);
     assertThat(diagnosisKind(observationScenario))
@@ -511,9 +495,8 @@ class ClusterDiagnoserTest {
         .at(4_100)
         .fails("eu", FailureKind.TIMED_OUT);
     disconnectStandbysAt(7_000);
-    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnose(observationScenario).evidence())
-        .endsWith("it returned an error a moment ago, so it may still be running");
+    assertDiagnosis(
+        Kind.PRIMARY_SUSPECTED, "it returned an error a moment ago, so it may still be running");
 
     observationScenario.at(7_001).fails("eu", FailureKind.TIMED_OUT);
     assertThat(diagnosisKind(observationScenario))
@@ -545,9 +528,7 @@ class ClusterDiagnoserTest {
         .fails("eu", FailureKind.REFUSED)
         .responds("ap", disconnectedStandby("0/1000"));
     observationScenario.at(260).responds("us", connectingStandby("0/1000"));
-    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnose(observationScenario).evidence())
-        .endsWith("standbys trying to reconnect: us");
+    assertDiagnosis(Kind.PRIMARY_SUSPECTED, "standbys trying to reconnect: us");
 
     observationScenario.at(262).responds("us", disconnectedStandby("0/1000"));
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
@@ -637,18 +618,18 @@ class ClusterDiagnoserTest {
     assertThat(diagnosisKind(observationScenario)).isNotEqualTo(Kind.PRIMARY_DEAD);
   }
 
+  private void assertDiagnosis(Kind kind, String endOfEvidence) {
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(kind);
+    assertThat(observationScenario.diagnosis().evidence()).endsWith(endOfEvidence);
+  }
+
   private void disconnectStandbysAt(long ms) {
     observationScenario.at(ms).responds("us", disconnectedStandby("0/1000"));
     observationScenario.responds("ap", disconnectedStandby("0/1000"));
   }
 
   private static Kind diagnosisKind(ObservationScenario observationScenario) {
-    return diagnose(observationScenario).kind();
-  }
-
-  private static Diagnosis diagnose(ObservationScenario observationScenario) {
-    return ClusterDiagnoser.diagnose(
-        observationScenario.observations(), observationScenario.nowNanos());
+    return observationScenario.diagnosis().kind();
   }
 
   @Test

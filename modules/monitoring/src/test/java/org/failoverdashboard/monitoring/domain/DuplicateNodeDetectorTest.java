@@ -3,16 +3,12 @@ package org.failoverdashboard.monitoring.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.monitoring.Monitors;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.ServerStates;
-import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
-import org.failoverdashboard.monitoring.domain.ClusterMonitor.MonitoringListener;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,17 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DuplicateNodeDetectorTest {
   private final ManualTime time = new ManualTime();
   private final Cluster cluster = ObservationScenario.cluster("eu", "alias");
-  private final ClusterMonitor monitor =
-      new ClusterMonitor(
-          cluster,
-          new MonitoringListener() {
-            @Override
-            public void observed(ClusterObserved observed) {}
-
-            @Override
-            public void changed(ClusterView before, ClusterViewChanged after) {}
-          },
-          time);
+  private final ClusterMonitor monitor = Monitors.of(cluster, time);
 
   @ParameterizedTest
   @CsvSource({"eu, alias", "alias, eu"})
@@ -46,12 +32,7 @@ class DuplicateNodeDetectorTest {
   }
 
   private void respond(String node) {
-    monitor.observed(
-        new Observation(
-            cluster.node(node).orElseThrow().id(),
-            "fra-1",
-            time.now(),
-            time.nanoTime(),
-            new ProbeResult.Answered(ServerStates.primary("0/1000"))));
+    var result = new ProbeResult.Answered(ServerStates.primary("0/1000"));
+    Monitors.observe(monitor, cluster.node(node).orElseThrow(), result, time);
   }
 }

@@ -2,13 +2,12 @@ package org.failoverdashboard.monitoring.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.UUID;
 import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.monitoring.Monitors;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.ServerStates;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
-import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -77,18 +76,11 @@ class PrimaryConfirmationTest {
 
   private boolean isRouted(boolean localCopy) {
     ManualTime time = new ManualTime();
-    var events = new StateChangeEvents("test", UUID::randomUUID, time);
-    var monitor =
-        new ClusterMonitor(
-            scenario.observations().cluster(),
-            new ClusterMonitor.Events(_ -> {}, _ -> {}, _ -> {}, events),
-            time);
+    var monitor = Monitors.of(scenario.observations().cluster(), time);
     monitor.setLocalCopy(true);
     for (NodeObservations node : scenario.observations().nodes()) {
       if (node.latest() != null) {
-        monitor.observed(
-            new Observation(
-                node.node().id(), "test", time.now(), time.nanoTime(), node.latest().result()));
+        Monitors.observe(monitor, node.node(), node.latest().result(), time);
       }
     }
     monitor.setLocalCopy(localCopy);

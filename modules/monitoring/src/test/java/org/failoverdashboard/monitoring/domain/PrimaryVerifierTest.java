@@ -2,9 +2,7 @@ package org.failoverdashboard.monitoring.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.ObservationScenario;
@@ -12,7 +10,6 @@ import org.failoverdashboard.monitoring.ServerStates;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
-import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,27 +24,15 @@ class PrimaryVerifierTest {
   private boolean accepts(int start, String systemId, int timeline, String position) {
     Lsn lsn = Lsn.parse(position);
     var state =
-        new ServerState(
+        ServerStates.state(
             false,
-            timeline,
             lsn,
-            lsn,
-            null,
-            List.of(),
-            false,
-            "",
-            "on",
-            false,
-            true,
-            systemId,
-            version,
-            Instant.EPOCH,
-            Instant.ofEpochSecond(start),
-            Duration.ZERO,
-            null,
-            null,
-            null,
-            null);
+            it -> {
+              it.timeline = timeline;
+              it.systemIdentifier = systemId;
+              it.version = version;
+              it.startedAt = Instant.ofEpochSecond(start);
+            });
     NodeId primary = observations.primary().orElseThrow().node().id();
     observations =
         verifier.afterProbe(

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.monitoring.Monitors;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.ServerStates;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.junit.jupiter.api.Test;
@@ -58,13 +58,7 @@ class ProbeCostTest {
     for (int round = 0; round < ROUNDS; round++) {
       time.pass(cluster.policy().probeInterval());
       for (int node = 0; node < results.size(); node++) {
-        monitor.observed(
-            new Observation(
-                cluster.nodes().get(node).id(),
-                "here",
-                time.now(),
-                time.nanoTime(),
-                results.get(node)));
+        Monitors.observe(monitor, cluster.nodes().get(node), results.get(node), time);
       }
       monitor.reevaluate();
     }

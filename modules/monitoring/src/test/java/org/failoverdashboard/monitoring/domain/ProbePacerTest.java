@@ -3,14 +3,13 @@ package org.failoverdashboard.monitoring.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.monitoring.Monitors;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.ServerStates;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -22,12 +21,7 @@ class ProbePacerTest {
 
   private final ManualTime time = new ManualTime();
   private final Cluster cluster = ObservationScenario.cluster("eu", "us");
-  private final ClusterMonitor monitor =
-      new ClusterMonitor(
-          cluster,
-          new ClusterMonitor.Events(
-              _ -> {}, _ -> {}, _ -> {}, new StateChangeEvents("here", UUID::randomUUID, time)),
-          time);
+  private final ClusterMonitor monitor = Monitors.of(cluster, time);
   private final ProbePacer pacer = new ProbePacer(time.nanoTime());
   private final NodeMonitor.Pace pace = pacer.paceOf(monitor::view);
 
@@ -98,8 +92,6 @@ class ProbePacerTest {
   }
 
   private void observe(int node, ProbeResult result) {
-    monitor.observed(
-        new Observation(
-            cluster.nodes().get(node).id(), "here", time.now(), time.nanoTime(), result));
+    Monitors.observe(monitor, cluster.nodes().get(node), result, time);
   }
 }

@@ -207,27 +207,13 @@ class RestartVerificationTest {
   private static ServerState primary(
       int restarts, String start, String position, ServerState.Sender... senders) {
     Lsn lsn = Lsn.parse(position);
-    return new ServerState(
+    return ServerStates.state(
         false,
-        1,
         lsn,
-        lsn,
-        null,
-        List.of(senders),
-        false,
-        "",
-        "on",
-        false,
-        true,
-        "7",
-        180_006,
-        Instant.EPOCH,
-        Instant.ofEpochSecond(restarts),
-        Duration.ZERO,
-        null,
-        null,
-        null,
-        null,
-        Lsn.parse(start));
+        it -> {
+          it.senders = List.of(senders);
+          it.startedAt = Instant.ofEpochSecond(restarts);
+          it.startPosition = Lsn.parse(start);
+        });
   }
 }

@@ -55,6 +55,14 @@ class SimulationOverlayTest {
     assertThat(nodeAt(overlaidView, 3)).isEqualTo(nodeAt(orders, 3));
   }
 
+  @Test
+  void describesAFaultThatIsOnlyDisplayed() {
+    Simulation lag = simulation(SimulatedFault.LAG, new Place("orders", "n2", null, false));
+
+    assertThat(lag.words()).isEqualTo("lag of 2 s on node n2 of orders");
+    assertThat(lag.manner()).isEqualTo("it is only displayed and triggers no action");
+  }
+
   @ParameterizedTest
   @EnumSource
   void keepsObservedDiagnosisPrimaryAndTerm(SimulatedFault fault) {
@@ -129,18 +137,21 @@ class SimulationOverlayTest {
   }
 
   private ClusterView applyOverlay(SimulatedFault fault, Place place, int secondsLater) {
-    Simulation simulation =
-        new Simulation(
-            new UUID(3, 0),
-            fault,
-            new SimulationTarget.OfNode("orders", "n2"),
-            fault == SimulatedFault.LAG ? Duration.ofSeconds(2) : Duration.ZERO,
-            START,
-            START.plusSeconds(60),
-            Actor.person("admin"),
-            "exercise",
-            List.of(place));
-    return SimulationOverlay.apply(orders, List.of(simulation), START.plusSeconds(secondsLater));
+    return SimulationOverlay.apply(
+        orders, List.of(simulation(fault, place)), START.plusSeconds(secondsLater));
+  }
+
+  private static Simulation simulation(SimulatedFault fault, Place place) {
+    return new Simulation(
+        new UUID(3, 0),
+        fault,
+        new SimulationTarget.OfNode("orders", "n2"),
+        fault == SimulatedFault.LAG ? Duration.ofSeconds(2) : Duration.ZERO,
+        START,
+        START.plusSeconds(60),
+        Actor.user("admin"),
+        "exercise",
+        List.of(place));
   }
 
   private static NodeView nodeAt(ClusterView view, int number) {

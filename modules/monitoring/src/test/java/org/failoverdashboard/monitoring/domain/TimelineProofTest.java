@@ -2,11 +2,10 @@ package org.failoverdashboard.monitoring.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.ObservationScenario;
+import org.failoverdashboard.monitoring.ServerStates;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
@@ -134,27 +133,15 @@ class TimelineProofTest {
 
   private void probe(int node, Lsn position, Lsn replayed, @Nullable ReplayProgress progress) {
     ServerState state =
-        new ServerState(
+        ServerStates.state(
             progress != null,
-            timeline,
             position,
-            replayed,
-            null,
-            List.of(),
-            false,
-            "",
-            "on",
-            false,
-            true,
-            "7",
-            180_006,
-            Instant.EPOCH,
-            startedAt,
-            Duration.ZERO,
-            null,
-            progress,
-            null,
-            null);
+            it -> {
+              it.timeline = timeline;
+              it.replayed = replayed;
+              it.startedAt = startedAt;
+              it.recovery = progress;
+            });
     observations =
         observations.after(
             new Observation(

@@ -338,7 +338,6 @@ class WriteStallDetectorTest {
   }
 
   private Diagnosis diagnosis() {
-    return ClusterDiagnoser.diagnose(
-        observationScenario.observations(), observationScenario.nowNanos());
+    return observationScenario.diagnosis();
   }
 }

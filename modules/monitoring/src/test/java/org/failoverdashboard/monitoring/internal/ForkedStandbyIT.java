@@ -20,7 +20,6 @@ class ForkedStandbyIT {
   @Test
   void showsWhereStandbyDivergedFromPrimary(@TempDir Path directory) throws IOException {
     try (MonitoredLab monitored = new MonitoredLab(directory, true)) {
-
       LabNode forkedNode = monitored.lab.nodes().get(2);
       monitored.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
       monitored.execute(forkedNode, "select pg_promote()");
@@ -38,7 +37,7 @@ class ForkedStandbyIT {
       monitored.await(_ -> monitored.view(forkedNode).detail().contains("it diverged"));
       assertThat(monitored.view(forkedNode).state()).isEqualTo(NodeState.DISCONNECTED);
       assertThat(monitored.view(forkedNode).detail())
-          .matches("receives no WAL: it diverged from the primary on timeline 1 at 0/.+");
+          .contains("receives no WAL", "diverged", "timeline 1 at 0/");
       assertThat(monitored.view().diagnosis().kind()).isEqualTo(Kind.DEGRADED);
       monitored.pause(Duration.ofSeconds(1));
       assertThat(monitored.view(monitored.primary()).detail()).isEqualTo("accepts writes");

@@ -26,7 +26,7 @@ import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -44,7 +44,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 @Tag("monitoring")
 @Tag("fault")
 class MonitorRegistryIT {
-  private MonitoredLab monitored;
+  @AutoClose private MonitoredLab monitored;
 
   @BeforeAll
   void start(@TempDir Path directory) {
@@ -54,11 +54,6 @@ class MonitorRegistryIT {
   @BeforeEach
   void heal() {
     monitored.heal();
-  }
-
-  @AfterAll
-  void stop() {
-    monitored.close();
   }
 
   @Test

@@ -27,7 +27,7 @@ import org.failoverdashboard.monitoring.domain.WriteProbe;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ final class MonitoringRoleIT {
   private final Time time = new SystemTime();
 
   @TempDir private Path directory;
-  private LabCluster cluster;
+  @AutoClose private LabCluster cluster;
   private LabNode primary;
   private LabNode standby;
 
@@ -62,11 +62,6 @@ final class MonitoringRoleIT {
     SqlClient.on(primary).execute("create role actor login password 'a'");
     SqlClient.on(primary).execute("grant failover_act to actor");
     Eventually.holds("the grant to replicate", () -> hasActingRole(standby));
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   @Test

@@ -23,7 +23,7 @@ import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("core")
 final class NodeProbeIT {
   private static final Time TIME = new SystemTime();
-  private static LabCluster lab;
-  private static LabCluster otherCluster;
+  @AutoClose private static LabCluster lab;
+  @AutoClose private static LabCluster otherCluster;
 
   private final NodeProbe probe = new NodeProbe(TIME);
 
@@ -47,12 +47,6 @@ final class NodeProbeIT {
   static void start(@TempDir Path directory, @TempDir Path other) {
     lab = LabCluster.start(LabSpec.synchronous("orders", directory, "eu", "us"), TIME);
     otherCluster = LabCluster.start(LabSpec.asynchronous("catalog", other, "ap"), TIME);
-  }
-
-  @AfterAll
-  static void stop() {
-    lab.close();
-    otherCluster.close();
   }
 
   @Test

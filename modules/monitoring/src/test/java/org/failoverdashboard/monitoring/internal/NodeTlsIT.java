@@ -23,7 +23,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeTlsIT {
   private static final String UNTRUSTED_MESSAGE = "has no trusted TLS certificate";
 
-  private MonitoredLab monitored;
+  @AutoClose private MonitoredLab monitored;
   private CertificateAuthority authority;
   private CertificateAuthority otherAuthority;
   private ServerCertificate right;
@@ -51,11 +51,6 @@ class NodeTlsIT {
     right = authority.sign("right", "ip:127.0.0.1");
     caFile = directory.resolve("trusted.pem");
     monitored = new MonitoredLab(directory.resolve("lab"), true);
-  }
-
-  @AfterAll
-  void stop() {
-    monitored.close();
   }
 
   @BeforeEach

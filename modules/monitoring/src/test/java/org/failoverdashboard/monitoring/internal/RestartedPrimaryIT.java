@@ -13,7 +13,7 @@ import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("monitoring")
 class RestartedPrimaryIT {
   @TempDir private Path directory;
-  private MonitoredLab monitored;
+  @AutoClose private MonitoredLab monitored;
   private PostgresServer primary;
 
   @BeforeEach
@@ -34,11 +34,6 @@ class RestartedPrimaryIT {
     primary = monitored.primary().server();
     monitored.execute(monitored.primary(), "create table orders (n int)");
     awaitReplication();
-  }
-
-  @AfterEach
-  void stop() {
-    monitored.close();
   }
 
   @ParameterizedTest

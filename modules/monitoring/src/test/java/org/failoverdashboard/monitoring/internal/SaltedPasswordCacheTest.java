@@ -45,7 +45,7 @@ class SaltedPasswordCacheTest {
 
   @Test
   void cachesNoKeyOutsideDatabaseServerLogin() throws GeneralSecurityException {
-    deriveKey("typed by a person", 1);
+    deriveKey("typed by a user", 1);
 
     assertThat(salted.size()).isZero();
   }

@@ -15,7 +15,7 @@ import org.failoverdashboard.lab.StalledDisk;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +32,7 @@ class StalledWritesIT {
   private static final Duration PROBE_INTERVAL = Duration.ofMillis(500);
   private static final Duration STALL_LIMIT = Duration.ofSeconds(1);
 
-  private MonitoredLab monitored;
+  @AutoClose private MonitoredLab monitored;
 
   @BeforeAll
   void start(@TempDir Path directory) {
@@ -42,11 +42,6 @@ class StalledWritesIT {
   @BeforeEach
   void heal() {
     monitored.heal();
-  }
-
-  @AfterAll
-  void stop() {
-    monitored.close();
   }
 
   @Test

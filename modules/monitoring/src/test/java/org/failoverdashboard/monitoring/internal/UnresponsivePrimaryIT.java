@@ -84,13 +84,14 @@ class UnresponsivePrimaryIT {
   }
 
   @Test
+  @Tag("smoke")
   void idlePrimaryCutOffOnlyFromMonitoringIsNeverDiagnosedDead() {
     monitored.pause(Duration.ofSeconds(3));
     long lostAt = monitored.resetAndMarkTime();
     monitored.primary().clientProxy().fault(LinkFault.SILENT);
 
     Duration detectionTime = monitored.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE, lostAt);
-    printDuration("only observers lost an idle primary -> PRIMARY_UNREACHABLE", detectionTime);
+    printDuration("only instances lost an idle primary -> PRIMARY_UNREACHABLE", detectionTime);
     monitored.pause(Duration.ofSeconds(4));
 
     assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);

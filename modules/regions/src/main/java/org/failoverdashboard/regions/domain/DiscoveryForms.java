@@ -68,7 +68,7 @@ public final class DiscoveryForms {
     Map<String, HostPort> addressOverrides = new HashMap<>();
     requireNonNullElse(form.addresses(), Map.<String, String>of())
         .forEach((name, text) -> {
-          HostPort address = NodeValidator.address(text);
+          HostPort address = HostPort.parseWithPort(text);
           if (address == null) {
             violationCollector.add(
                 "addresses." + name, "must be host:port, such as db2.example.com:5432");

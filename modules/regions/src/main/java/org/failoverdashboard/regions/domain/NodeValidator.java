@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import java.util.Locale;
 import java.util.Objects;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.network.HostPort;
@@ -19,12 +18,10 @@ public final class NodeValidator {
   private static final int MAX_PRIORITY = 1_000;
   private static final int MAX_PASSWORD_LENGTH = 1_000;
 
-  // Host and database become parts of a JDBC address, where other characters have a meaning.
-  private static final Pattern HOST_PATTERN =
-      Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?");
-  private static final Pattern ADDRESS_PATTERN = Pattern.compile("(.+):([0-9]{1,5})");
   private static final String HOST_RULE =
       "must be a host name or an IPv4 address, such as db1.example.com";
+
+  // The database becomes part of a JDBC address, where other characters have a meaning.
   private static final Pattern DATABASE_PATTERN = Pattern.compile("[A-Za-z0-9_$.-]{1,63}");
   private static final String DATABASE_RULE =
       "must be the name of a database: 1 to 63 letters, digits, or one of _ $ . -";
@@ -61,19 +58,9 @@ public final class NodeValidator {
         readPasswordSource(form, fieldValidator));
   }
 
-  /** Null when the text is not {@code host:port}. */
-  public static @Nullable HostPort address(String text) {
-    Matcher matcher = ADDRESS_PATTERN.matcher(text);
-    if (!matcher.matches() || !HOST_PATTERN.matcher(matcher.group(1)).matches()) {
-      return null;
-    }
-    int port = Integer.parseInt(matcher.group(2));
-    return port < 1 || port > MAX_PORT ? null : new HostPort(matcher.group(1), port);
-  }
-
   static String readHost(FieldValidator fieldValidator, String field, @Nullable String value) {
     return fieldValidator
-        .validatePattern(field, value, HOST_PATTERN, HOST_RULE)
+        .validatePattern(field, value, HostPort.HOST_PATTERN, HOST_RULE)
         .toLowerCase(Locale.ROOT);
   }
 

@@ -32,7 +32,7 @@ public final class PolicyValidator {
    *
    * @throws org.failoverdashboard.common.errors.InvalidInputException listing every invalid field
    */
-  public static Policy changed(Policy fallback, PolicyForm form) {
+  public static Policy apply(PolicyForm form, Policy fallback) {
     ViolationCollector violationCollector = new ViolationCollector("");
     Policy newPolicy = read(form, fallback, new FieldValidator(violationCollector, "policy"));
     violationCollector.throwIfAny();

@@ -89,7 +89,7 @@ final class RoutingValidator {
     HostPort address =
         form.address() == null
             ? null
-            : NodeValidator.address(form.address().toLowerCase(Locale.ROOT));
+            : HostPort.parseWithPort(form.address().toLowerCase(Locale.ROOT));
     if (address == null) {
       if (form.address() != null || hasLogin) {
         fields.reject("address", "must be host:port, such as db.example.com:5432");
@@ -166,7 +166,7 @@ final class RoutingValidator {
           CONFIG_FILE_PATTERN,
           "must be an absolute path of letters, digits and _ . - that contains {node}, such as /etc/pgbouncer/{node}.ini");
     }
-    HostPort proxyAddress = form.proxy() == null ? null : NodeValidator.address(form.proxy());
+    HostPort proxyAddress = form.proxy() == null ? null : HostPort.parseWithPort(form.proxy());
     if (form.proxy() != null && (proxyAddress == null || form.configFile() != null)) {
       fields.reject("proxy", "must be host:port, and cannot be combined with config_file");
     }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.errors.ExceptionCauses;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.threads.CoalescedAction;

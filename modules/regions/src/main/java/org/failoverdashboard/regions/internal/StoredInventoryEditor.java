@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.ExceptionCauses;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.SqlErrors;
@@ -41,7 +42,6 @@ import org.failoverdashboard.regions.internal.QueryCache.Query;
 import org.failoverdashboard.regions.internal.servers.NodeConnectionValidator;
 import org.failoverdashboard.regions.internal.servers.ServerCleaner;
 import org.failoverdashboard.regions.internal.servers.ServerSurveyor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies inventory edits. It plans each edit against the running servers, writes the changes and
@@ -203,11 +203,11 @@ public class StoredInventoryEditor implements InventoryEditor {
    * @return the exception to throw; the original if it is not a database error
    */
   private static RuntimeException translateFailure(RuntimeException failure) {
-    if (findCause(failure, OptimisticLockException.class).isPresent()) {
+    if (ExceptionCauses.find(failure, OptimisticLockException.class).isPresent()) {
       return new InventoryConflictException(
           "", "the object was modified concurrently; reload it and repeat your change");
     }
-    Optional<SQLException> sql = findCause(failure, SQLException.class);
+    Optional<SQLException> sql = ExceptionCauses.find(failure, SQLException.class);
     if (sql.isEmpty()) {
       return failure;
     }
@@ -220,16 +220,5 @@ public class StoredInventoryEditor implements InventoryEditor {
     }
     return new ControlDatabaseException(
         "The control database is unavailable: " + ExceptionCauses.rootMessage(failure), failure);
-  }
-
-  private static <T extends Throwable> Optional<T> findCause(Throwable failure, Class<T> type) {
-    @Nullable Throwable cause = failure;
-    for (int depth = 0; cause != null && depth < ExceptionCauses.MAX_DEPTH; depth++) {
-      if (type.isInstance(cause)) {
-        return Optional.of(type.cast(cause));
-      }
-      cause = cause.getCause();
-    }
-    return Optional.empty();
   }
 }

@@ -24,15 +24,12 @@ final class Inventories {
   }
 
   static InventoryForm ordersForm() {
-    return new InventoryForm(
-        List.of(region("eu-west-1")),
-        List.of(
-            new ClusterForm(
-                "orders",
-                null,
-                null,
-                null,
-                List.of(node("n1", "primary", "db1"), node("n2", "standby", "db2")))));
+    ClusterForm orders = cluster(node("n1", "primary", "db1"), node("n2", "standby", "db2"));
+    return new InventoryForm(List.of(region("eu-west-1")), List.of(orders));
+  }
+
+  static ClusterForm cluster(NodeForm... nodes) {
+    return new ClusterForm("orders", null, null, null, List.of(nodes));
   }
 
   static RegionForm region(String code) {

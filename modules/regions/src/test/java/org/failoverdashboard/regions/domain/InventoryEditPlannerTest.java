@@ -2,6 +2,7 @@ package org.failoverdashboard.regions.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.failoverdashboard.regions.domain.Inventories.cluster;
 import static org.failoverdashboard.regions.domain.Inventories.node;
 import static org.failoverdashboard.regions.domain.Inventories.orders;
 import static org.failoverdashboard.regions.domain.Inventories.region;
@@ -32,6 +33,10 @@ class InventoryEditPlannerTest {
     return InventoryEditPlanner.draft(edit, orders());
   }
 
+  private static InventoryForm document(ClusterForm cluster) {
+    return new InventoryForm(null, List.of(cluster));
+  }
+
   private static DeclaredCluster ordersAfter(InventoryEdit edit) {
     return draft(edit).after().cluster("orders").orElseThrow();
   }
@@ -46,12 +51,7 @@ class InventoryEditPlannerTest {
 
   @Test
   void changeListsFieldWithOldAndNewValue() {
-    InventoryForm movedForm =
-        new InventoryForm(
-            null,
-            List.of(
-                new ClusterForm(
-                    "orders", null, null, null, List.of(node("n2", "standby", "db9")))));
+    InventoryForm movedForm = document(cluster(node("n2", "standby", "db9")));
     assertThat(draft(new InventoryEdit.Import(movedForm, false)).changes())
         .contains(
             new InventoryChange(
@@ -90,12 +90,7 @@ class InventoryEditPlannerTest {
 
   @Test
   void pruningAffectsOnlyListsPresentInDocument() {
-    InventoryForm oneNode =
-        new InventoryForm(
-            null,
-            List.of(
-                new ClusterForm(
-                    "orders", null, null, null, List.of(node("n1", "primary", "db1")))));
+    InventoryForm oneNode = document(cluster(node("n1", "primary", "db1")));
     InventoryDraft draft = draft(new InventoryEdit.Import(oneNode, true));
     assertThat(draft.after().regions()).hasSize(1);
     assertThat(draft.after().cluster("orders").orElseThrow().nodes())
@@ -128,22 +123,9 @@ class InventoryEditPlannerTest {
   @Test
   void keepsOmittedPassword() {
     NodeForm withoutPassword =
-        new NodeForm(
-            null,
-            "eu-west-1",
-            null,
-            "db2",
-            5432,
-            null,
-            null,
-            null,
-            null,
-            true,
-            null,
-            "observer",
-            null,
-            null,
-            null);
+        EditScenario.parse(
+            NodeForm.class,
+            "{region: 'eu-west-1', host: 'db2', port: 5432, maintenance: true, user: 'observer'}");
     DeclaredCluster after =
         ordersAfter(new InventoryEdit.ReplaceNode("orders", "n2", 7, withoutPassword));
     DeclaredNode updatedNode = after.node("n2").orElseThrow();
@@ -153,10 +135,7 @@ class InventoryEditPlannerTest {
 
   @Test
   void omitsPasswordFromChanges() {
-    InventoryForm secret =
-        new InventoryForm(
-            null,
-            List.of(new ClusterForm("orders", null, null, null, List.of(nodeWithPassword()))));
+    InventoryForm secret = document(cluster(secondNode("db2", "hunter2")));
     assertThat(draft(new InventoryEdit.Import(secret, false)).changes().toString())
         .contains("(a new password)")
         .doesNotContain("hunter2");
@@ -195,10 +174,6 @@ class InventoryEditPlannerTest {
         new InventoryEdit.ReplaceNode("orders", "n2", 7, secondNode(host, password)), inventory);
   }
 
-  private static NodeForm nodeWithPassword() {
-    return secondNode("db2", "hunter2");
-  }
-
   private static NodeForm secondNode(String host, @Nullable String password) {
     return new NodeForm(
         "n2",
@@ -229,7 +204,7 @@ class InventoryEditPlannerTest {
                         "orders", InventoryEdit.ANY_VERSION, PolicyForm.EMPTY))
                 .after()
                 .cluster("orders"))
-        .as("whoever takes any")
+        .as("without a version condition")
         .isPresent();
   }
 
@@ -311,15 +286,7 @@ class InventoryEditPlannerTest {
   @Test
   void testsConnectionsOnlyForChangedNodes() {
     InventoryForm form =
-        new InventoryForm(
-            null,
-            List.of(
-                new ClusterForm(
-                    "orders",
-                    null,
-                    null,
-                    null,
-                    List.of(node("n1", "primary", "db1"), node("n2", "standby", "db9")))));
+        document(cluster(node("n1", "primary", "db1"), node("n2", "standby", "db9")));
     assertThat(draft(new InventoryEdit.Import(form, false)).changedConnections())
         .singleElement()
         .satisfies(
@@ -372,17 +339,8 @@ class InventoryEditPlannerTest {
   /** Nothing would protect the cluster from two that fail it over. */
   @Test
   void rejectsHostThatIsInvalidInPatroniUrl() {
-    InventoryForm invalidForm =
-        new InventoryForm(
-            null,
-            List.of(
-                new ClusterForm(
-                    "orders",
-                    null,
-                    null,
-                    null,
-                    "http://{host}:8008",
-                    List.of(node("n1", "primary", "db1"), node("n2", "standby", "pg_2")))));
+    ClusterForm orders = cluster(node("n1", "primary", "db1"), node("n2", "standby", "pg_2"));
+    InventoryForm invalidForm = document(orders.withPatroni("http://{host}:8008"));
 
     assertThatThrownBy(() -> draft(new InventoryEdit.Import(invalidForm, false)))
         .isInstanceOf(InvalidInputException.class)

@@ -46,7 +46,7 @@ class SuspensionExpiryTest {
   }
 
   private static Suspension suspension(@Nullable Instant expiresAt) {
-    return new Suspension(Actor.person("ann"), EXPIRY.minusSeconds(60), "new kernel", expiresAt);
+    return new Suspension(Actor.user("ann"), EXPIRY.minusSeconds(60), "new kernel", expiresAt);
   }
 
   private static Cluster cluster(@Nullable Instant expiresAt) {

@@ -69,8 +69,9 @@ class TimingProfileTest {
 
   @Test
   void rejectsUnknownProfile() {
-    assertThatThrownBy(
-            () -> PolicyForm.EMPTY.with(PolicyField.PROFILE, "slow").over(Policy.DEFAULT))
+    assertThatThrownBy(() ->
+            PolicyValidator.apply(
+                PolicyForm.EMPTY.with(PolicyField.PROFILE, "slow"), Policy.DEFAULT))
         .hasMessageContaining("must be balanced or fastest");
   }
 }

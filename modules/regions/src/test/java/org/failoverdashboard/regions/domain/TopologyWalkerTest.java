@@ -46,6 +46,11 @@ class TopologyWalkerTest {
     servers.put(address, new ServerFacts(false, "77", "p", "p", null, null, List.of(standbys)));
   }
 
+  private void addNamedPrimary(String clusterName, Standby... standbys) {
+    servers.put(
+        PRIMARY, new ServerFacts(false, "77", "1", clusterName, null, null, List.of(standbys)));
+  }
+
   private void addStandby(
       HostPort address, String name, @Nullable HostPort sender, Standby... standbys) {
     servers.put(address, new ServerFacts(true, "77", name, "", name, sender, List.of(standbys)));
@@ -99,9 +104,7 @@ class TopologyWalkerTest {
   void reportsStandbysWithSameNameAndAddress() {
     HostPort second = new HostPort("10.0.0.1", 5433);
     Standby duplicate = new Standby("15/main", "10.0.0.1");
-    servers.put(
-        PRIMARY,
-        new ServerFacts(false, "77", "1", "15/main", null, null, List.of(duplicate, duplicate)));
+    addNamedPrimary("15/main", duplicate, duplicate);
     servers.put(second, new ServerFacts(true, "77", "2", "15/main", null, PRIMARY, List.of()));
 
     assertThat(walkFrom(PRIMARY, Map.of("15/main", second)).notes())
@@ -135,19 +138,7 @@ class TopologyWalkerTest {
   @Test
   void reportsOverridesForUnavailableStandby() {
     addPrimary(PRIMARY);
-    DiscoveryForm form =
-        new DiscoveryForm(
-            "billing",
-            "10.0.0.1",
-            null,
-            null,
-            "u",
-            "p",
-            null,
-            "eu",
-            Map.of("s", "us"),
-            Map.of("10.0.0.2", "10.0.0.2:5433"),
-            null);
+    DiscoveryForm form = discoveryForm(Map.of("s", "us"), Map.of("10.0.0.2", "10.0.0.2:5433"));
 
     var proposal = proposal(form, walkFrom(PRIMARY, Map.of()));
 
@@ -172,7 +163,7 @@ class TopologyWalkerTest {
     assertThat(result.notes())
         .containsExactly(
             "Discovery stopped after 100 servers, and 21 more may belong to the cluster. Add them as nodes manually.");
-    assertThat(proposal(discoveryForm("billing"), result).complete()).isFalse();
+    assertThat(proposal(discoveryForm(null, null), result).complete()).isFalse();
   }
 
   /** As in containers, whose names only they know. */
@@ -189,20 +180,11 @@ class TopologyWalkerTest {
 
   @Test
   void generatedNodeNameDoesNotCollideWithApplicationNames() {
-    servers.put(
-        PRIMARY,
-        new ServerFacts(
-            false,
-            "77",
-            "1",
-            "15/main",
-            null,
-            null,
-            List.of(new Standby("billing-2", "10.0.0.2"))));
+    addNamedPrimary("15/main", new Standby("billing-2", "10.0.0.2"));
     servers.put(
         STANDBY, new ServerFacts(true, "77", "2", "15/main", "billing-2", PRIMARY, List.of()));
 
-    assertThat(proposal(discoveryForm("billing"), walkFrom(STANDBY, Map.of())).cluster().nodes())
+    assertThat(proposal(discoveryForm(null, null), walkFrom(STANDBY, Map.of())).cluster().nodes())
         .extracting(NodeForm::name)
         .containsExactly("billing-2", "billing-1");
   }
@@ -210,19 +192,7 @@ class TopologyWalkerTest {
   @Test
   void rejectsRegionForUnknownNode() {
     addPrimary(PRIMARY);
-    DiscoveryForm form =
-        new DiscoveryForm(
-            "billing",
-            "10.0.0.1",
-            null,
-            null,
-            "u",
-            "p",
-            null,
-            "eu",
-            Map.of("db2", "us"),
-            null,
-            null);
+    DiscoveryForm form = discoveryForm(Map.of("db2", "us"), null);
 
     assertThatThrownBy(() -> proposal(form, walkFrom(PRIMARY, Map.of())))
         .isInstanceOf(InvalidInputException.class)
@@ -265,15 +235,13 @@ class TopologyWalkerTest {
   void assignsUniqueNamesToStandbysWithSameName() {
     Standby second = new Standby("15/main", "10.0.0.2");
     Standby thirdStandby = new Standby("15/main", "10.0.0.3");
-    servers.put(
-        PRIMARY,
-        new ServerFacts(false, "77", "1", "15/main", null, null, List.of(second, thirdStandby)));
+    addNamedPrimary("15/main", second, thirdStandby);
     servers.put(STANDBY, new ServerFacts(true, "77", "2", "15/main", null, PRIMARY, List.of()));
     servers.put(
         SECOND_STANDBY, new ServerFacts(true, "77", "3", "15/main", null, PRIMARY, List.of()));
 
     for (HostPort seed : List.of(PRIMARY, STANDBY)) {
-      var proposal = proposal(discoveryForm("billing"), walkFrom(seed, Map.of()));
+      var proposal = proposal(discoveryForm(null, null), walkFrom(seed, Map.of()));
 
       assertThat(proposal.cluster().nodes())
           .extracting(NodeForm::name)
@@ -289,7 +257,7 @@ class TopologyWalkerTest {
   @Test
   void numbersUnnamedServersAndReportsMissingRegions() {
     Standby second = new Standby("walreceiver", "10.0.0.2");
-    servers.put(PRIMARY, new ServerFacts(false, "77", "1", "", null, null, List.of(second)));
+    addNamedPrimary("", second);
     servers.put(STANDBY, new ServerFacts(true, "77", "2", "", null, PRIMARY, List.of()));
     DiscoveryForm formWithoutRegions =
         new DiscoveryForm(
@@ -307,9 +275,7 @@ class TopologyWalkerTest {
   void reportsMissingStandbyWithSharedName() {
     Standby second = new Standby("walreceiver", "10.0.0.2");
     Standby missingStandby = new Standby("walreceiver", "10.0.0.3");
-    servers.put(
-        PRIMARY,
-        new ServerFacts(false, "77", "1", "", null, null, List.of(second, missingStandby)));
+    addNamedPrimary("", second, missingStandby);
     servers.put(STANDBY, new ServerFacts(true, "77", "2", "", null, PRIMARY, List.of()));
 
     assertThat(walkFrom(PRIMARY, Map.of()).notes())
@@ -326,7 +292,7 @@ class TopologyWalkerTest {
 
     var result = walkFrom(PRIMARY, Map.of("10.0.0.2", overrideAddress));
 
-    assertThat(proposal(discoveryForm("billing"), result).cluster().nodes())
+    assertThat(proposal(discoveryForm(null, null), result).cluster().nodes())
         .extracting(NodeForm::name)
         .containsExactly("p", "db2");
   }
@@ -335,16 +301,8 @@ class TopologyWalkerTest {
   @Test
   void reportsAmbiguousOrUnusedOverride() {
     HostPort second = new HostPort("10.0.0.2", 5433);
-    servers.put(
-        PRIMARY,
-        new ServerFacts(
-            false,
-            "77",
-            "1",
-            "15/main",
-            null,
-            null,
-            List.of(new Standby("15/main", "10.0.0.2"), new Standby("15/main", "10.0.0.3"))));
+    addNamedPrimary(
+        "15/main", new Standby("15/main", "10.0.0.2"), new Standby("15/main", "10.0.0.3"));
     servers.put(second, new ServerFacts(true, "77", "2", "15/main", null, PRIMARY, List.of()));
     servers.put(
         SECOND_STANDBY, new ServerFacts(true, "77", "3", "15/main", null, PRIMARY, List.of()));
@@ -353,7 +311,7 @@ class TopologyWalkerTest {
     for (String key : List.of("15/main", "billing-2")) {
       var proposal =
           proposal(
-              discoveryForm("billing", Map.of(key, "10.0.0.2:5433")),
+              discoveryForm(null, Map.of(key, "10.0.0.2:5433")),
               walkFrom(PRIMARY, Map.of(key, second)));
       assertThat(proposal.complete()).isFalse();
       assertThat(proposal.notes())
@@ -362,7 +320,7 @@ class TopologyWalkerTest {
     }
     assertThat(
             proposal(
-                    discoveryForm("billing", Map.of("billing-2", "10.0.0.2:5433")),
+                    discoveryForm(null, Map.of("billing-2", "10.0.0.2:5433")),
                     walkFrom(PRIMARY, Map.of("10.0.0.2", second)))
                 .complete())
         .as("where a server was found, whatever it was called")
@@ -390,13 +348,9 @@ class TopologyWalkerTest {
     return DiscoveryForms.proposal(form, result, true);
   }
 
-  private static DiscoveryForm discoveryForm(String cluster) {
-    return discoveryForm(cluster, null);
-  }
-
   private static DiscoveryForm discoveryForm(
-      String cluster, @Nullable Map<String, String> addresses) {
+      @Nullable Map<String, String> regions, @Nullable Map<String, String> addresses) {
     return new DiscoveryForm(
-        cluster, "10.0.0.1", null, null, "u", "p", null, "eu", null, addresses, null);
+        "billing", "10.0.0.1", null, null, "u", "p", null, "eu", regions, addresses, null);
   }
 }

@@ -51,7 +51,7 @@ class InventoryFileTest {
     NodeId id = new NodeId(new UUID(0, 1));
     ClusterId cluster = new ClusterId(new UUID(0, 2));
     Suspension pause =
-        new Suspension(Actor.person("admin"), Instant.EPOCH, "\"ü\"", Instant.ofEpochMilli(1));
+        new Suspension(Actor.user("admin"), Instant.EPOCH, "\"ü\"", Instant.ofEpochMilli(1));
     Node node =
         new Node(
             id,

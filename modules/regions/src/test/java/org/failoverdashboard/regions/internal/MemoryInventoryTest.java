@@ -189,7 +189,7 @@ class MemoryInventoryTest {
   @Test
   void restoresClusterPauseLostByControlDatabase() {
     InventorySnapshot before = stored;
-    stored = mapClusters(before, cluster -> pausedCopy(cluster, 2));
+    stored = mapClusters(before, cluster -> copy(cluster, true, 2));
     inventory.refresh();
 
     stored = before;
@@ -210,7 +210,7 @@ class MemoryInventoryTest {
   void pausesClusterWhosePolicyChangeWasLost() {
     InventorySnapshot before = stored;
     Policy monitorOnlyPolicy = Policy.DEFAULT.with(PolicyField.AUTOMATIC_FAILOVER, false);
-    stored = mapClusters(before, cluster -> withVersion(cluster.with(monitorOnlyPolicy), 2));
+    stored = mapClusters(before, cluster -> copy(cluster.with(monitorOnlyPolicy), false, 2));
     inventory.refresh();
 
     stored = before;
@@ -222,7 +222,7 @@ class MemoryInventoryTest {
   @Test
   void doesNotPauseClusterWhenOnlyMetadataChangeWasLost() {
     InventorySnapshot before = stored;
-    stored = mapClusters(before, cluster -> withVersion(cluster, 2));
+    stored = mapClusters(before, cluster -> copy(cluster, false, 2));
     inventory.refresh();
 
     stored = before;
@@ -244,14 +244,9 @@ class MemoryInventoryTest {
         Map.of());
   }
 
-  private static Cluster pausedCopy(Cluster it, long version) {
+  private static Cluster copy(Cluster it, boolean paused, long version) {
     return new Cluster(
-        it.id(), it.name(), it.policy(), it.nodes(), it.term(), it.primary(), true, version);
-  }
-
-  private static Cluster withVersion(Cluster it, long version) {
-    return new Cluster(
-        it.id(), it.name(), it.policy(), it.nodes(), it.term(), it.primary(), false, version);
+        it.id(), it.name(), it.policy(), it.nodes(), it.term(), it.primary(), paused, version);
   }
 
   @Test
@@ -283,7 +278,7 @@ class MemoryInventoryTest {
         throw new IllegalStateException("cannot execute UPDATE in a read-only transaction");
       }
       pausedClusters.addAll(clusters);
-      stored = mapClusters(stored, cluster -> pausedCopy(cluster, cluster.version() + 1));
+      stored = mapClusters(stored, cluster -> copy(cluster, true, cluster.version() + 1));
     }
 
     private InventorySnapshot storedOrFail() {

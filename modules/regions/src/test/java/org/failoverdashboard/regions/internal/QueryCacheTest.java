@@ -77,21 +77,20 @@ class QueryCacheTest {
   @Test
   void discardsValueLoadedDuringWrite() throws Exception {
     CountDownLatch loadStarted = new CountDownLatch(1);
-    CountDownLatch writeDone = new CountDownLatch(1);
+    CompletableFuture<String> writeDone = new CompletableFuture<>();
     CompletableFuture<String> earlyRead =
         CompletableFuture.supplyAsync(() ->
             cache.get(
                 REGIONS,
                 () -> {
                   loadStarted.countDown();
-                  await(writeDone);
-                  return "old";
+                  return writeDone.join();
                 }));
     loadStarted.await();
 
     cache.invalidate();
     assertThat(queryRegions()).isEqualTo("read 1");
-    writeDone.countDown();
+    writeDone.complete("old");
 
     assertThat(earlyRead.get()).isEqualTo("old");
     assertThat(queryRegions()).isEqualTo("read 1");
@@ -123,14 +122,6 @@ class QueryCacheTest {
 
   private String queryRegions() {
     return cache.get(REGIONS, () -> "read " + ++readCount);
-  }
-
-  private static void await(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   private static final class PassingTime implements Time {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.launcher.LauncherException;
 import picocli.CommandLine;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
@@ -35,17 +34,5 @@ public final class BenchOptions {
       throw new TypeConversionException("'" + text + "' is not a positive integer");
     }
     return Integer.parseInt(text);
-  }
-
-  /** initdb takes a power of two, and the lab's {@code min_wal_size} must hold two segments. */
-  public static final class WalSegmentMegabytes implements ITypeConverter<Integer> {
-    @Override
-    public Integer convert(String text) {
-      int megabytes = positive(text);
-      if (Integer.bitCount(megabytes) != 1 || megabytes > 32) {
-        throw new TypeConversionException("'" + text + "' is not a power of two from 1 to 32");
-      }
-      return megabytes;
-    }
   }
 }

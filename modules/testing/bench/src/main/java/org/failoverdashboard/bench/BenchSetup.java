@@ -1,12 +1,10 @@
 package org.failoverdashboard.bench;
 
 import java.nio.file.Path;
-import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.launcher.CommandContext;
-import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.StateDirectory;
 
-/** The startup steps that benchmarks share. */
+/** The startup step that benchmarks share. */
 public final class BenchSetup {
   private BenchSetup() {}
 
@@ -15,13 +13,5 @@ public final class BenchSetup {
     Path stateDirectory = StateDirectory.of(context.repository(), name);
     StateDirectory.lockAndClear(stateDirectory, processName);
     return stateDirectory;
-  }
-
-  /** Starts the checkout's Failover Dashboard in the background, until this process exits. */
-  public static LabDashboard dashboard(CommandContext context, Path checkout, Path stateDirectory) {
-    var options = LabDashboard.Options.onFreePorts(checkout, stateDirectory, context.variables());
-    LabDashboard dashboard = LabDashboard.starting(options, context.time());
-    ShutdownHook.register("end-bench", dashboard::close);
-    return dashboard;
   }
 }

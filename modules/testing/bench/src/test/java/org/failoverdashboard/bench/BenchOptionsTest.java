@@ -23,19 +23,15 @@ final class BenchOptionsTest {
 
     @Option(names = "--sync")
     OnOff sync = OnOff.ON;
-
-    @Option(names = "--wal-segment-mb", converter = BenchOptions.WalSegmentMegabytes.class)
-    int walSegmentMb = 16;
   }
 
   @Test
   void keepsDefaultsOfOmittedOptions() {
-    Options options = parse("--settle 5 --sync off --wal-segment-mb 32");
+    Options options = parse("--settle 5 --sync off");
 
     assertThat(options.runs).isEqualTo(20);
     assertThat(options.settle).contains(Duration.ofSeconds(5));
     assertThat(options.sync).isEqualTo(OnOff.OFF);
-    assertThat(options.walSegmentMb).isEqualTo(32);
     assertThat(parse("--runs 3").settle).isEmpty();
   }
 
@@ -47,8 +43,6 @@ final class BenchOptionsTest {
     "--runs 99999999999, not a positive integer",
     "--settle soon, not a positive integer",
     "--sync maybe, maybe",
-    "--wal-segment-mb 3, not a power of two",
-    "--wal-segment-mb 64, not a power of two",
     "now, now"
   })
   void rejectsInvalidArguments(String arguments, String message) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 final class SuitesTest {
   private static final List<String> CORE_AND_BENCH = List.of("core", "bench");
+  private static final List<String> RUN_BY_CI = List.of("core", "smoke");
 
   private final List<String> suites =
       matches("^(?:RELEASE_)?SUITES=\"([^\"]*)\"", read("scripts/suites.sh")).stream()
@@ -43,16 +44,26 @@ final class SuitesTest {
 
   @Test
   void guideListsTheSuitesInRotationOrder() {
-    String section =
-        matches("(?s)^## Suites$(.*?)^## ", read("docs/development/testing.md")).getFirst();
+    assertThat(suitesInGuideSection("Suites")).isNotEmpty().isEqualTo(suites);
+  }
 
-    assertThat(matches("^\\| `([a-z-]+)` \\|", section)).isNotEmpty().isEqualTo(suites);
+  @Test
+  void ciRunsATestOfEverySuiteOrTheGuideSaysWhyNot() throws IOException {
+    List<String> suitesInCi =
+        testSources().stream()
+            .map(file -> tags(" *", read(file)))
+            .filter(tags -> tags.stream().anyMatch(RUN_BY_CI::contains))
+            .flatMap(List::stream)
+            .toList();
+
+    assertThat(suites.stream().filter(suite -> !suitesInCi.contains(suite)))
+        .as("Tag a test of each suite with smoke, or list the suite under CI in the testing guide.")
+        .containsExactlyElementsOf(suitesInGuideSection("CI"));
   }
 
   @Test
   void ciNamesExistingSuites() {
     assertThat(matches("^([^#\\n].*)", read(".ci/suites")))
-        .hasSizeGreaterThan(1)
         .doesNotHaveDuplicates()
         .isSubsetOf(suites);
   }
@@ -60,6 +71,9 @@ final class SuitesTest {
   @ParameterizedTest
   @CsvSource({
     "AnIT, pages fault, core, true",
+    "AnIT, pages smoke, '', true",
+    "AnIT, pages, smoke, true",
+    "AnIT, smoke, '', false",
     "AnIT, '', '', false",
     "AnIT, fault, '', false",
     "AnIT, misspelled, '', false",
@@ -83,10 +97,11 @@ final class SuitesTest {
 
   private boolean isAssigned(String file, String source) {
     if (file.endsWith("IT.java")) {
-      List<String> groups = tags("", source).stream().filter(tag -> !tag.equals("fault")).toList();
+      List<String> groups =
+          tags("", source).stream().filter(tag -> !tag.matches("fault|smoke")).toList();
       return groups.size() == 1
           && (suites.containsAll(groups) || CORE_AND_BENCH.containsAll(groups))
-          && CORE_AND_BENCH.containsAll(tags(" +", source));
+          && RUN_BY_CI.containsAll(tags(" +", source));
     }
     if (file.endsWith("Test.java")) {
       return tags(" *", source).stream()
@@ -96,6 +111,13 @@ final class SuitesTest {
     return tags(" *", source).isEmpty()
         && (!matches("^(public )?abstract class", source).isEmpty()
             || matches("^ +@(\\w*Test|TestFactory)\\b", source).isEmpty());
+  }
+
+  private static List<String> suitesInGuideSection(String heading) {
+    String section =
+        matches("(?s)^## " + heading + "$(.*?)^## ", read("docs/development/testing.md"))
+            .getFirst();
+    return matches("^\\| `([a-z-]+)` \\|", section);
   }
 
   private static List<String> testSources() throws IOException {

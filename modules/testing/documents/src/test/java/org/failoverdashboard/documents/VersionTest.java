@@ -30,7 +30,6 @@ class VersionTest {
         "modules/deployment/three-regions/chart/Chart.yaml",
         "modules/deployment/three-regions/chart/values.yaml",
         "modules/deployment/three-regions/compose.yaml",
-        "modules/failover/src/main/bash/rejoin.sh",
         "modules/failover/src/main/rejoin/main.sh",
       })
   void fileNamesCurrentRelease(String name) throws IOException {

@@ -8,22 +8,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.network.LinkFault;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Scenarios 1, 2 and 5 where a commit waits for no standby: nothing is lost without being asked.
  */
-@InFaultLab(synchronous = false)
+@Timeout(240)
 @Tag("failover")
 @Tag("fault")
-class AsynchronousIT {
+class AsynchronousIT extends DedicatedLab {
+  @Override
+  FaultLab.Plan plan() {
+    return FaultLab.plan().asynchronous();
+  }
+
   @Test
   @Tag("core")
-  void scenario1_failsOverOnlyWhenPolicyAllowsDataLoss(FaultLab lab) {
+  void scenario1_failsOverOnlyWhenPolicyAllowsDataLoss() {
     LabNode oldPrimary = lab.primary();
-    lab.policy(Policies.withFields(Policies.withShortDelays(), "max_loss_bytes", 16_000_000));
+    lab.policy(Policies.withShortDelays("max_loss_bytes", 16_000_000));
 
     oldPrimary.server().killHost();
 
@@ -37,14 +42,12 @@ class AsynchronousIT {
 
   /** Its archive died with the primary, and the command that asks it does not return. */
   @Test
-  void scenario1_failoverSkipsStandbyWaitingForArchive(FaultLab lab) throws IOException {
+  void scenario1_failoverSkipsStandbyWaitingForArchive() throws IOException {
     LabNode oldPrimary = lab.primary();
     LabNode preferred = lab.standbys().getFirst();
     LabNode other = lab.standbys().getLast();
     List<String> regions = List.of(preferred.region());
-    lab.policy(
-        Policies.withFields(
-            Policies.withShortDelays(), "max_loss_bytes", 16_000_000, "region_order", regions));
+    lab.policy(Policies.withShortDelays("max_loss_bytes", 16_000_000, "region_order", regions));
     Path hangMarker = Files.createFile(preferred.server().dataDirectory().resolve("hangs"));
     lab.execute(
         preferred,
@@ -62,12 +65,12 @@ class AsynchronousIT {
   }
 
   @Test
-  void scenario2_keepsFrozenPrimaryUnlessPolicyAllowsFailover(FaultLab lab) {
+  void scenario2_keepsFrozenPrimaryUnlessPolicyAllowsFailover() {
     LabNode primary = lab.primary();
 
     lab.pause(primary);
 
-    lab.await("an operator is asked", () -> !lab.emittedEvents("incident.blocked").isEmpty());
+    lab.awaitEvent("incident.blocked");
     lab.assertNoFailoverFor(Duration.ofSeconds(2));
     lab.resume(primary);
     lab.awaitWrite();
@@ -75,22 +78,18 @@ class AsynchronousIT {
   }
 
   @Test
-  void scenario2_fencesReplacedFrozenPrimaryOnResume(FaultLab lab) {
+  void scenario2_fencesReplacedFrozenPrimaryOnResume() {
     LabNode oldPrimary = lab.primary();
     lab.policy(
-        Policies.withFields(
-            Policies.withShortDelays(),
-            "max_loss_bytes",
-            16_000_000,
-            "on_silence_without_quorum",
-            "fail_over"));
+        Policies.withShortDelays(
+            "max_loss_bytes", 16_000_000, "on_silence_without_quorum", "fail_over"));
     lab.pause(oldPrimary);
     LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
 
     lab.resume(oldPrimary);
 
-    lab.await("it is fenced", () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+    lab.awaitEvent("cluster.stray_primary_fenced");
     long fencedAt = lab.time.nanoTime();
     lab.sleep(Duration.ofSeconds(2));
     assertThat(lab.splitBrainDetector.writesSince(oldPrimary, fencedAt))
@@ -100,13 +99,12 @@ class AsynchronousIT {
   }
 
   @Test
-  void scenario5_isolatedPrimaryRequiresManualFailover(FaultLab lab) {
+  void scenario5_isolatedPrimaryRequiresManualFailover() {
     LabNode primary = lab.primary();
 
-    lab.setInstanceLinkFault(primary, LinkFault.SILENT);
-    lab.setReplicationFault(primary, LinkFault.SILENT);
+    lab.isolate(primary);
 
-    lab.await("an operator is asked", () -> !lab.emittedEvents("incident.blocked").isEmpty());
+    lab.awaitEvent("incident.blocked");
     long requestedAt = lab.time.nanoTime();
     lab.assertNoFailoverFor(Duration.ofSeconds(2));
     assertThat(lab.splitBrainDetector.writesSince(primary, requestedAt))

@@ -12,23 +12,16 @@ import org.failoverdashboard.embedded.Signal;
 
 /** Controls an {@link InstanceProcess} from the test JVM. */
 final class ChildInstance implements AutoCloseable {
-  private final String name;
   private final ChildProcess process;
   private final Path log;
   private final Runnable closeNetwork;
 
-  private ChildInstance(String name, ChildProcess process, Path log, Runnable closeNetwork) {
-    this.name = name;
-    this.process = process;
-    this.log = log;
-    this.closeNetwork = closeNetwork;
-  }
-
   /**
-   * @param closeNetwork ends that over which the settings lead, with the observer
+   * @param closeNetwork closes the network that the settings refer to, when the instance is closed
    */
-  static ChildInstance start(LabInstanceSettings settings, Runnable closeNetwork, Path directory) {
-    Path file = directory.resolve("observer-" + settings.name() + ".properties");
+  ChildInstance(LabInstanceSettings settings, Runnable closeNetwork, Path directory) {
+    this.closeNetwork = closeNetwork;
+    Path file = directory.resolve("observer-" + settings.name() + ".json");
     settings.write(file);
     List<String> command =
         List.of(
@@ -42,24 +35,17 @@ final class ChildInstance implements AutoCloseable {
             file.toString());
     try {
       // Of its own: what an earlier process of that name told is another story.
-      Path log = Files.createTempFile(directory, "observer-" + settings.name(), ".log");
-      return new ChildInstance(
-          settings.name(),
+      log = Files.createTempFile(directory, "observer-" + settings.name(), ".log");
+      process =
           ChildProcess.start(
               new ProcessUser.CurrentOsUser(),
               command,
               Map.of(),
               Path.of("").toAbsolutePath(),
-              log),
-          log,
-          closeNetwork);
+              log);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
-  }
-
-  String name() {
-    return name;
   }
 
   /** As {@code kill -9} does. */
@@ -81,11 +67,7 @@ final class ChildInstance implements AutoCloseable {
     return logLines().contains(InstanceProcess.READY_LINE);
   }
 
-  List<EmittedEvent> emittedEvents() {
-    return logLines().stream().filter(EmittedEvent::isEventLine).map(EmittedEvent::parse).toList();
-  }
-
-  private List<String> logLines() {
+  List<String> logLines() {
     try {
       return Files.readAllLines(log);
     } catch (IOException failure) {

@@ -2,7 +2,6 @@ package org.failoverdashboard.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -251,9 +250,6 @@ class ClientAddressIT extends DedicatedLab {
   }
 
   private void declare(Map<String, String> clients) {
-    lab.controlDatabase.execute(
-        "update cluster set client_routing = ?::jsonb, version = version + 1",
-        new JsonMapper().valueToTree(Map.of("clients", clients)).toString());
-    lab.refreshInventory();
+    lab.declareRouting(Map.of("clients", clients));
   }
 }

@@ -3,7 +3,6 @@ package org.failoverdashboard.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -23,14 +22,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
 import org.failoverdashboard.failover.api.ClientPaths.PoolerStatus;
 import org.failoverdashboard.failover.api.ConnectionSetting;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.internal.clients.DnsZone;
 import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 import org.failoverdashboard.lab.LabNode;
@@ -67,13 +64,13 @@ class ClientRoutingIT extends DedicatedLab {
   void startPoolers() throws IOException {
     first = new LabPgBouncer(lab.directory, lab.cluster, LabNode::replicationAddress);
     second = new LabPgBouncer(lab.directory, lab.cluster, LabNode::replicationAddress);
-    declareRouting(Map.of("poolers", List.of(first.form(true), second.form(true))));
+    lab.declareRouting(Map.of("poolers", List.of(first.form(true), second.form(true))));
     awaitRoutedTo(lab.primary());
   }
 
   @AfterEach
   void stopPoolers() {
-    declareRouting(Map.of());
+    lab.declareRouting(Map.of());
     try {
       lab.await("the controllers have stopped", () -> poolers().isEmpty());
     } finally {
@@ -106,7 +103,7 @@ class ClientRoutingIT extends DedicatedLab {
       new SqlClient(second::console).execute("RESUME \"app-db\"");
 
       UUID operation = switchOver(target);
-      while (operation(operation).endedAt() == null) {
+      while (lab.firstInstance().operation(operation).endedAt() == null) {
         Sql.execute(client, "select pg_sleep(0.02), lo_create(0)");
       }
       assertWritesOn(client, target);
@@ -116,11 +113,7 @@ class ClientRoutingIT extends DedicatedLab {
     // As after a restart of PgBouncer.
     new SqlClient(first::console)
         .execute("SET conffile = '" + first.file(oldPrimary.name()) + "'", "RELOAD");
-    lab.await(
-        "the route is corrected",
-        () ->
-            lab.emittedEvents("cluster.clients_routed").stream()
-                .anyMatch(it -> it.reason().contains("was routed to")));
+    lab.awaitEvent("cluster.clients_routed", it -> it.reason().contains("was routed to"));
     try (Connection client = first.connect()) {
       assertWritesOn(client, target);
     }
@@ -139,8 +132,7 @@ class ClientRoutingIT extends DedicatedLab {
       assertThatThrownBy(() -> Sql.execute(console, "PAUSE undeclared"))
           .hasCauseInstanceOf(SocketTimeoutException.class);
 
-      UUID id = switchOver(target);
-      lab.await("the operation has ended", () -> operation(id).endedAt() != null);
+      lab.awaitEnd(switchOver(target));
       assertWritesOn(client, target);
     }
   }
@@ -158,11 +150,8 @@ class ClientRoutingIT extends DedicatedLab {
       assertRefused(lab.standbys().getFirst(), "all its databases are paused");
 
       lab.primary().server().killHost();
-      lab.await(
-          "the pooler is rerouted",
-          () ->
-              lab.emittedEvents("cluster.clients_routed").stream()
-                  .anyMatch(it -> it.reason().contains("was left paused and leads to")));
+      lab.awaitEvent(
+          "cluster.clients_routed", it -> it.reason().contains("was left paused and leads to"));
       assertThat(query).isNotDone();
       new SqlClient(first::console).execute("RESUME");
       assertThat(query.get()).isEqualTo(port(lab.primary()));
@@ -208,7 +197,7 @@ class ClientRoutingIT extends DedicatedLab {
   }
 
   private void declareDns(Knot knot, Map<String, String> addresses) {
-    declareRouting(
+    lab.declareRouting(
         Map.of(
             "poolers",
             List.of(first.form(true), second.form(true)),
@@ -254,8 +243,7 @@ class ClientRoutingIT extends DedicatedLab {
       assertThatThrownBy(() -> new DnsZone(dns, "d3Jvbmc=").read()).hasMessageContaining("BADSIG");
 
       oldPrimary.server().killHost();
-      lab.await(
-          "a new primary is published", () -> !lab.emittedEvents("incident.published").isEmpty());
+      lab.awaitEvent("incident.published");
       long publishedAt = lab.time.nanoTime();
       LabNode next = lab.primary();
       lab.await(
@@ -286,7 +274,7 @@ class ClientRoutingIT extends DedicatedLab {
       lab.await(
           "the former primary is fenced",
           () ->
-              instance().view(FaultLab.CLUSTER).nodes().stream()
+              lab.firstInstance().view(FaultLab.CLUSTER).nodes().stream()
                   .anyMatch(it -> it.state() == NodeState.FENCED));
       assertDriversSkip(oldPrimary, next);
     }
@@ -298,14 +286,13 @@ class ClientRoutingIT extends DedicatedLab {
     LabNode oldPrimary = lab.primary();
     try (Connection firstClient = first.connect();
         Connection secondClient = second.connect();
-        LeaderHandoverFixture handover =
-            LeaderHandoverFixture.startWithBreakpoint(lab, Moment.PROMOTE)) {
+        LeaderHandoverFixture handover = new LeaderHandoverFixture(lab, Moment.PROMOTE)) {
       lab.sleep(LocalLeaseState.TTL);
       switchOver(lab.standbys().getFirst());
       handover.killWithoutHandover();
       long killedAt = lab.time.nanoTime();
       lab.await("both are paused", () -> poolers().stream().allMatch(PoolerStatus::paused));
-      instance().setLeadershipDisabled(false);
+      lab.firstInstance().setLeadershipDisabled(false);
       assertWritesOn(firstClient, oldPrimary);
       assertWritesOn(secondClient, oldPrimary);
       System.out.printf(
@@ -314,7 +301,7 @@ class ClientRoutingIT extends DedicatedLab {
   }
 
   private void assertDriversSkip(LabNode fencedNode, LabNode primary) throws Exception {
-    Cluster cluster = instance().cluster(FaultLab.CLUSTER);
+    Cluster cluster = lab.firstInstance().cluster(FaultLab.CLUSTER);
     Cluster fencedFirst =
         cluster.with(
             cluster.nodes().stream()
@@ -361,10 +348,9 @@ class ClientRoutingIT extends DedicatedLab {
   }
 
   private void assertRefused(LabNode target, String reason) {
-    UUID id = switchOver(target);
-    lab.await("the operation has ended", () -> operation(id).endedAt() != null);
-    assertThat(operation(id).outcome()).contains(reason);
-    assertThat(operation(id).state()).isEqualTo(Operation.State.REFUSED);
+    Operation operation = lab.awaitEnd(switchOver(target));
+    assertThat(operation.outcome()).contains(reason);
+    assertThat(operation.state()).isEqualTo(Operation.State.REFUSED);
     lab.await(
         "every own pause has ended",
         () ->
@@ -375,17 +361,7 @@ class ClientRoutingIT extends DedicatedLab {
   }
 
   private UUID switchOver(LabNode target) {
-    return instance()
-        .operationService()
-        .submit(
-            new OperationService.Request(
-                FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target.name(), List.of(), "test"),
-            Actor.person("admin"),
-            null);
-  }
-
-  private Operation operation(UUID id) {
-    return instance().operationService().operation(id).orElseThrow();
+    return lab.firstInstance().submit(Operation.Kind.SWITCHOVER, target.name());
   }
 
   private void awaitRoutedTo(LabNode node) {
@@ -399,17 +375,7 @@ class ClientRoutingIT extends DedicatedLab {
   }
 
   private List<PoolerStatus> poolers() {
-    return instance().clientPaths().poolers(instance().cluster(FaultLab.CLUSTER).id());
-  }
-
-  private LabInstance instance() {
-    return lab.instances().getFirst().instance();
-  }
-
-  private void declareRouting(Map<String, Object> routing) {
-    lab.controlDatabase.execute(
-        "update cluster set client_routing = ?::jsonb, version = version + 1",
-        new JsonMapper().valueToTree(routing).toString());
-    lab.refreshInventory();
+    LabInstance instance = lab.firstInstance();
+    return instance.clientPaths().poolers(instance.cluster(FaultLab.CLUSTER).id());
   }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -14,6 +13,7 @@ import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.ReplicaTopology;
 import org.failoverdashboard.core.supervise.operations.ManagerClient.ManagerResponse;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.fixtures.deployment.Commands;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,16 +130,10 @@ final class CloudNativePgApiServerIT {
 
   private String run(String commands) throws IOException {
     ProcessBuilder shell =
-        new ProcessBuilder("bash", "-euc", commands)
-            .directory(directory.toFile())
-            .redirectErrorStream(true);
+        new ProcessBuilder("bash", "-euc", commands).directory(directory.toFile());
     shell.environment().keySet().retainAll(Set.of("PATH"));
     shell.environment().put("HOME", directory.toString());
     shell.environment().put("KUBECONFIG", directory.resolve("kubeconfig").toString());
-    Process process = shell.start();
-    String output =
-        new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    assertThat(process.onExit().join().exitValue()).as("%s: %s", commands, output).isZero();
-    return output;
+    return Commands.output(shell).strip();
   }
 }

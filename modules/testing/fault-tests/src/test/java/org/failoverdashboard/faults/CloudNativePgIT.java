@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("managers")
 @Tag("fault")
 final class CloudNativePgIT {
-  private static final Actor ANN = Actor.person("ann");
+  private static final Actor ANN = Actor.user("ann");
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @TempDir private Path directory;
@@ -78,7 +78,7 @@ final class CloudNativePgIT {
               .moveService()
               .begin(
                   new RegionMoveService.Request(
-                      RegionMove.Kind.EVACUATE, "east-2", false, "a storm", false),
+                      RegionMove.Kind.EVACUATE, "east-2", false, "a planned outage", false),
                   ANN,
                   Set.of("ann"),
                   null);
@@ -128,11 +128,8 @@ final class CloudNativePgIT {
 
   private static String execute(LabInstance instance, Request request, Operation.State expected) {
     UUID id = instance.operationService().submit(request, ANN, null);
-    Eventually.holds(
-        request + " ends",
-        TIMEOUT,
-        () -> instance.operationService().operation(id).orElseThrow().endedAt() != null);
-    Operation operation = instance.operationService().operation(id).orElseThrow();
+    Eventually.holds(request + " ends", TIMEOUT, () -> instance.operation(id).endedAt() != null);
+    Operation operation = instance.operation(id);
     assertThat(operation.state()).as(operation.outcome()).isEqualTo(expected);
     return String.valueOf(operation.outcome());
   }

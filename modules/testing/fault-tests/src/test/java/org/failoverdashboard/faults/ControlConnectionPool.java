@@ -1,44 +1,40 @@
 package org.failoverdashboard.faults;
 
-import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.logging.Logger;
 import javax.sql.ConnectionEvent;
 import javax.sql.ConnectionEventListener;
-import javax.sql.DataSource;
 import javax.sql.PooledConnection;
 import org.failoverdashboard.common.network.HostPort;
-import org.postgresql.ds.PGConnectionPoolDataSource;
+import org.postgresql.ds.PGPooledConnection;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * A validating connection pool for the control database, with the timeouts of {@code
  * liberty-config/control-database.xml}.
  */
-final class ControlConnectionPool implements DataSource, ConnectionEventListener, AutoCloseable {
+final class ControlConnectionPool extends PGSimpleDataSource
+    implements ConnectionEventListener, AutoCloseable {
   private static final int CONNECT_TIMEOUT_SECONDS = 2;
   private static final int SOCKET_TIMEOUT_SECONDS = 5;
   private static final int VALIDATION_TIMEOUT_SECONDS = 2;
 
-  private final PGConnectionPoolDataSource source = new PGConnectionPoolDataSource();
   private final ConcurrentLinkedDeque<PooledConnection> idleConnections =
       new ConcurrentLinkedDeque<>();
 
   ControlConnectionPool(HostPort address, String applicationName) {
-    source.setServerNames(new String[] {address.host()});
-    source.setPortNumbers(new int[] {address.port()});
-    source.setDatabaseName("postgres");
-    source.setUser("postgres");
-    source.setPassword("secret");
-    source.setSslMode("disable");
-    source.setGssEncMode("disable");
-    source.setConnectTimeout(CONNECT_TIMEOUT_SECONDS);
-    source.setLoginTimeout(CONNECT_TIMEOUT_SECONDS);
-    source.setSocketTimeout(SOCKET_TIMEOUT_SECONDS);
-    source.setApplicationName(applicationName);
-    source.setDefaultAutoCommit(true);
+    setServerNames(new String[] {address.host()});
+    setPortNumbers(new int[] {address.port()});
+    setDatabaseName("postgres");
+    setUser("postgres");
+    setPassword("secret");
+    setSslMode("disable");
+    setGssEncMode("disable");
+    setConnectTimeout(CONNECT_TIMEOUT_SECONDS);
+    setLoginTimeout(CONNECT_TIMEOUT_SECONDS);
+    setSocketTimeout(SOCKET_TIMEOUT_SECONDS);
+    setApplicationName(applicationName);
   }
 
   @Override
@@ -52,7 +48,7 @@ final class ControlConnectionPool implements DataSource, ConnectionEventListener
       }
       discard(pooled);
     }
-    PooledConnection newConnection = source.getPooledConnection();
+    PooledConnection newConnection = new PGPooledConnection(super.getConnection(), true);
     newConnection.addConnectionEventListener(this);
     return newConnection.getConnection();
   }
@@ -84,45 +80,5 @@ final class ControlConnectionPool implements DataSource, ConnectionEventListener
         pooled = idleConnections.pollFirst()) {
       discard(pooled);
     }
-  }
-
-  @Override
-  public Connection getConnection(String user, String password) throws SQLException {
-    throw new SQLFeatureNotSupportedException();
-  }
-
-  @Override
-  public PrintWriter getLogWriter() throws SQLException {
-    throw new SQLFeatureNotSupportedException();
-  }
-
-  @Override
-  public void setLogWriter(PrintWriter out) throws SQLException {
-    throw new SQLFeatureNotSupportedException();
-  }
-
-  @Override
-  public void setLoginTimeout(int seconds) {
-    source.setLoginTimeout(seconds);
-  }
-
-  @Override
-  public int getLoginTimeout() {
-    return source.getLoginTimeout();
-  }
-
-  @Override
-  public Logger getParentLogger() {
-    return Logger.getGlobal();
-  }
-
-  @Override
-  public <T> T unwrap(Class<T> type) throws SQLException {
-    throw new SQLFeatureNotSupportedException();
-  }
-
-  @Override
-  public boolean isWrapperFor(Class<?> type) {
-    return false;
   }
 }

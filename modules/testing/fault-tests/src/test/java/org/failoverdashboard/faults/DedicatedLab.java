@@ -22,7 +22,9 @@ abstract class DedicatedLab {
   private int startCount;
   private boolean open;
 
-  abstract FaultLab.Plan plan();
+  FaultLab.Plan plan() {
+    return FaultLab.plan();
+  }
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException, SQLException {

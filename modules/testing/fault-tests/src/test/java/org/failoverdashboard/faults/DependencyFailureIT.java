@@ -8,23 +8,22 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scenarios 12, 13 and 19: failures of the control database, Redis and instance clocks. */
-@InFaultLab
+@Timeout(240)
 @Tag("control-plane")
 @Tag("fault")
-class DependencyFailureIT {
+class DependencyFailureIT extends DedicatedLab {
   /** What is wrong with the control database. */
   enum Trouble {
     DOWN,
@@ -58,7 +57,7 @@ class DependencyFailureIT {
   @ParameterizedTest
   @EnumSource
   @Tag("core")
-  void scenario12_defersFailoverUntilControlDatabaseReturns(Trouble trouble, FaultLab lab) {
+  void scenario12_defersFailoverUntilControlDatabaseReturns(Trouble trouble) {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
     List<LabNode> standbys = lab.runningStandbys();
@@ -67,12 +66,7 @@ class DependencyFailureIT {
     trouble.inject(lab);
     oldPrimary.server().killHost();
 
-    lab.await(
-        "monitoring goes on",
-        () ->
-            lab.instances().stream()
-                .allMatch(
-                    inProcessInstance -> inProcessInstance.diagnosisKind() == Kind.PRIMARY_DEAD));
+    lab.awaitDiagnosis(Kind.PRIMARY_DEAD);
     for (int i = 0; i < 30; i++) {
       lab.assertNonePromoted(standbys);
       lab.sleep(Duration.ofMillis(100));
@@ -89,21 +83,14 @@ class DependencyFailureIT {
   /** The leader was about to record that it promotes the target of a switchover. */
   @ParameterizedTest
   @EnumSource(names = {"DOWN", "SILENT"})
-  void scenario12_primaryWithoutWritersDoesNotWaitForControlDatabase(
-      Trouble trouble, FaultLab lab) {
+  void scenario12_primaryWithoutWritersDoesNotWaitForControlDatabase(Trouble trouble) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     InProcessInstance leader = lab.leader();
     try (FailoverBreakpoint failoverBreakpoint =
         new FailoverBreakpoint(
             lab.controlDatabase, leader.name(), FailoverBreakpoint.Moment.PROMOTE)) {
       String target = lab.standbys().getFirst().name();
-      leader
-          .instance()
-          .operationService()
-          .submit(
-              new Request(FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target, List.of(), "to see"),
-              Actor.person("admin"),
-              null);
+      leader.instance().submit(Operation.Kind.SWITCHOVER, target);
       lab.await("it means to promote", failoverBreakpoint::isReached);
 
       trouble.inject(lab);
@@ -164,7 +151,7 @@ class DependencyFailureIT {
   @ParameterizedTest
   @EnumSource
   @Tag("core")
-  void scenario13_failsOverWithoutRedisAndReconnects(RedisTrouble trouble, FaultLab lab) {
+  void scenario13_failsOverWithoutRedisAndReconnects(RedisTrouble trouble) {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
 
@@ -176,7 +163,7 @@ class DependencyFailureIT {
     lab.assertTerm(term + 1);
     trouble.recover(lab);
     lab.await(
-        "every observer shares again",
+        "every instance shares its views again",
         () ->
             lab.instances().stream()
                 .allMatch(inProcessInstance -> inProcessInstance.instance().isRedisAvailable()));
@@ -184,7 +171,7 @@ class DependencyFailureIT {
 
   @ParameterizedTest
   @ValueSource(longs = {1, -1})
-  void scenario19_wallClockJumpTriggersNoFailover(long hours, FaultLab lab) {
+  void scenario19_wallClockJumpTriggersNoFailover(long hours) {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
     InProcessInstance leader = lab.leader();
@@ -204,7 +191,7 @@ class DependencyFailureIT {
 
   @Test
   @Tag("core")
-  void scenario19_leaderKeepsLeaseWhenOtherClocksJump(FaultLab lab) {
+  void scenario19_leaderKeepsLeaseWhenOtherClocksJump() {
     InProcessInstance leader = lab.leader();
 
     lab.instances().stream()

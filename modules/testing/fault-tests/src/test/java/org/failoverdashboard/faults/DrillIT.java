@@ -28,7 +28,7 @@ class DrillIT {
     try (FaultLab lab =
         FaultLab.plan()
             .instances("one")
-            .policy(Policies.withFields(Policies.withShortDelays(), "drills_allowed", true))
+            .policy(Policies.withShortDelays("drills_allowed", true))
             .enableRejoin()
             .start(directory)) {
       lab.rejoinTarget().open();
@@ -38,7 +38,7 @@ class DrillIT {
       Request drill =
           new Request(lab.cluster.name(), Operation.Kind.DRILL, second.name(), List.of(), "to see");
 
-      operations.submit(drill, Actor.person("admin"), null);
+      operations.submit(drill, Actor.user("admin"), null);
 
       lab.await("the way there", () -> lab.emittedEvents("incident.rejoined").size() == 1);
       assertThat(second.isPrimary()).isTrue();

@@ -39,7 +39,7 @@ class DyingCandidateIT extends DedicatedLab {
     try (FailoverBreakpoint failoverBreakpoint =
         new FailoverBreakpoint(lab.controlDatabase, "one", Moment.PROMOTE)) {
       oldPrimary.server().killHost();
-      lab.await("somebody is chosen", failoverBreakpoint::isReached);
+      lab.await("a candidate is chosen", failoverBreakpoint::isReached);
       candidate = lab.cluster.node(failoverBreakpoint.nodeName());
 
       candidate.server().killHost();
@@ -65,11 +65,7 @@ class DyingCandidateIT extends DedicatedLab {
 
     candidate.server().start();
 
-    lab.await(
-        "it is fenced when it returns",
-        () ->
-            lab.emittedEvents("cluster.stray_primary_fenced").stream()
-                .anyMatch(emittedEvent -> emittedEvent.payload().contains(candidate.name())));
+    lab.awaitEvent("cluster.stray_primary_fenced", it -> it.payload().contains(candidate.name()));
   }
 
   /** One that dies when it was seen without its standbys is replaced by an operator only. */
@@ -79,7 +75,7 @@ class DyingCandidateIT extends DedicatedLab {
     NodeId id = NodeFixtures.node(candidate).id();
     lab.await(
         "its standbys are seen to hold all",
-        () -> lab.instances().getFirst().instance().hasSeenStandbysCatchUp(FaultLab.CLUSTER, id));
+        () -> lab.firstInstance().hasSeenStandbysCatchUp(FaultLab.CLUSTER, id));
     return candidate;
   }
 
@@ -89,7 +85,7 @@ class DyingCandidateIT extends DedicatedLab {
     try (FailoverBreakpoint failoverBreakpoint =
         new FailoverBreakpoint(lab.controlDatabase, "one", Moment.PUBLISH)) {
       oldPrimary.server().killHost();
-      lab.await("somebody is promoted", failoverBreakpoint::isReached);
+      lab.await("a node is promoted", failoverBreakpoint::isReached);
       candidate = findPromotedNode();
 
       candidate.server().killHost();

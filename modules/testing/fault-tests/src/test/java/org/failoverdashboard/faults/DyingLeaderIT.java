@@ -42,11 +42,10 @@ class DyingLeaderIT extends DedicatedLab {
   private void assertFailoverSurvivesLeaderCrash(
       Moment moment, Consumer<LeaderHandoverFixture> killLeader) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture =
-        LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
+    try (LeaderHandoverFixture handover = new LeaderHandoverFixture(lab, moment)) {
       before.primary().server().killHost();
 
-      killLeader.accept(handoverFixture);
+      killLeader.accept(handover);
 
       before.assertSingleFailover();
       assertThat(
@@ -59,17 +58,14 @@ class DyingLeaderIT extends DedicatedLab {
 
   /** Whoever is started then saw nothing of what came before. */
   @ParameterizedTest
-  @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH"})
+  @EnumSource(names = {"DETACH", "PROMOTE", "PUBLISH"})
   void scenario10_singleInstanceResumesFailoverAfterRestart(Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture =
-        LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
+    try (LeaderHandoverFixture handover = new LeaderHandoverFixture(lab, moment)) {
       before.primary().server().killHost();
-      handoverFixture.killWithoutHandover();
+      handover.killWithoutHandover();
 
-      InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.controlDatabase, lab.time);
-      try (InProcessInstance _ =
-          new InProcessInstance(lab.settings("again", network), network, FaultLab.CLUSTER)) {
+      try (InProcessInstance _ = lab.createInstance("again")) {
         before.assertSingleFailover();
       }
     }
@@ -79,23 +75,20 @@ class DyingLeaderIT extends DedicatedLab {
   @Test
   void scenario10_primaryKeepsRoleIfItReturnsBeforeOnlyInstanceRestarts() {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture =
-        LeaderHandoverFixture.startWithBreakpoint(lab, Moment.PROMOTE)) {
+    try (LeaderHandoverFixture handover = new LeaderHandoverFixture(lab, Moment.PROMOTE)) {
       before.primary().server().killHost();
-      handoverFixture.killBeforeEffectWithoutHandover();
+      handover.killBeforeEffectWithoutHandover();
       lab.await("it is recorded", () -> lab.controlDatabase.isStepRecorded(Moment.PROMOTE));
       before.primary().server().start();
 
-      InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.controlDatabase, lab.time);
-      try (InProcessInstance _ =
-          new InProcessInstance(lab.settings("again", network), network, FaultLab.CLUSTER)) {
+      try (InProcessInstance _ = lab.createInstance("again")) {
         before.assertRolledBack();
       }
     }
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH"})
+  @EnumSource(names = {"DETACH", "PROMOTE", "PUBLISH"})
   void scenario12_failoverSurvivesControlDatabaseRestart(Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (FailoverBreakpoint failoverBreakpoint =
@@ -115,14 +108,13 @@ class DyingLeaderIT extends DedicatedLab {
   @Tag("core")
   void scenario18_leaderSuspendedMidFailoverTakesNoStaleAction(Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture =
-        LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
+    try (LeaderHandoverFixture handover = new LeaderHandoverFixture(lab, moment)) {
       before.primary().server().killHost();
 
-      handoverFixture.suspendBeforeEffect();
+      handover.suspendBeforeEffect();
       before.assertSingleFailover();
       lab.sleep(Duration.ofSeconds(1));
-      handoverFixture.resumeLeader();
+      handover.resumeLeader();
 
       lab.assertNoFailoverFor(Duration.ofSeconds(3));
       before.assertSingleFailover();
@@ -135,9 +127,7 @@ class DyingLeaderIT extends DedicatedLab {
   void scenario11_onlyLeaderWithCurrentTokenActs() throws SQLException {
     FailoverAssertions before = FailoverAssertions.from(lab);
     InProcessInstance firstInstance = lab.instances().getFirst();
-    InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.controlDatabase, lab.time);
-    try (InProcessInstance secondInstance =
-        new InProcessInstance(lab.settings("other", network), network, FaultLab.CLUSTER)) {
+    try (InProcessInstance secondInstance = lab.createInstance("other")) {
       lab.await(
           "both see it",
           () ->

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.lab.network.LinkFault.SILENT;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Consumer;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +53,7 @@ class DyingSwitchoverIT extends DedicatedLab {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"CUT", "QUIESCE"})
+  @EnumSource(names = {"DETACH", "QUIESCE"})
   void scenario18_resumedLeaderTakesNoStaleActionAfterRollback(Moment moment) {
     runWithSuspendedLeader(moment, FailoverAssertions::assertRolledBack);
   }
@@ -73,12 +70,11 @@ class DyingSwitchoverIT extends DedicatedLab {
   void switchoverRollsBackWhenLeaderAndControlDatabaseCrash(boolean recorded) {
     lab.awaitStoredUpstreams();
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture =
-        LeaderHandoverFixture.startWithBreakpoint(lab, Moment.PROMOTE)) {
+    try (LeaderHandoverFixture handover = new LeaderHandoverFixture(lab, Moment.PROMOTE)) {
       // Until then the heir believes that it leads, and would try to carry the switchover on.
       lab.sleep(LocalLeaseState.TTL);
-      submitSwitchover(handoverFixture.nextLeader());
-      handoverFixture.killWithControlDatabase(recorded);
+      submitSwitchover();
+      handover.killWithControlDatabase(recorded);
       lab.sleep(Duration.ofSeconds(50));
       lab.awaitWrite();
       lab.assertNonePromoted(before.standbys());
@@ -93,9 +89,7 @@ class DyingSwitchoverIT extends DedicatedLab {
   void shutdownMidSwitchoverMakesPrimaryWritableAgain() {
     FailoverAssertions before = FailoverAssertions.from(lab);
     InProcessInstance nextLeader = lab.instances().getFirst();
-    InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.controlDatabase, lab.time);
-    try (InProcessInstance stoppingInstance =
-        new InProcessInstance(lab.settings("leaving", network), network, FaultLab.CLUSTER)) {
+    try (InProcessInstance stoppingInstance = lab.createInstance("leaving")) {
       lab.await(
           "it sees them",
           () ->
@@ -106,17 +100,18 @@ class DyingSwitchoverIT extends DedicatedLab {
       lab.await("it leads", () -> lab.controlDatabase.leader().equals("leaving"));
       try (FailoverBreakpoint failoverBreakpoint =
           new FailoverBreakpoint(lab.controlDatabase, "leaving", Moment.QUIESCE)) {
-        submitSwitchover(nextLeader);
-        lab.await("it is about to take the writers away", failoverBreakpoint::isReached);
+        submitSwitchover();
+        lab.await("it is about to quiesce the primary", failoverBreakpoint::isReached);
         before.primary().replicationProxy().fault(lab.standbys().getFirst().name(), SILENT);
         failoverBreakpoint.allowRecord();
         lab.await(
-            "nobody takes writes", () -> nextLeader.diagnosisKind() == Diagnosis.Kind.NO_PRIMARY);
+            "no node accepts writes",
+            () -> nextLeader.diagnosisKind() == Diagnosis.Kind.NO_PRIMARY);
       }
     }
 
     lab.awaitWrite();
-    assertThat(lab.controlDatabase.leader()).as("whoever leads").isEmpty();
+    assertThat(lab.controlDatabase.leader()).as("the leader").isEmpty();
     before.primary().replicationProxy().heal();
     before.assertRolledBack();
   }
@@ -126,11 +121,10 @@ class DyingSwitchoverIT extends DedicatedLab {
       Consumer<LeaderHandoverFixture> killLeader,
       Consumer<FailoverAssertions> expected) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture =
-        LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
-      submitSwitchover(handoverFixture.nextLeader());
+    try (LeaderHandoverFixture handover = new LeaderHandoverFixture(lab, moment)) {
+      submitSwitchover();
 
-      killLeader.accept(handoverFixture);
+      killLeader.accept(handover);
 
       expected.accept(before);
     }
@@ -138,13 +132,12 @@ class DyingSwitchoverIT extends DedicatedLab {
 
   private void runWithSuspendedLeader(Moment moment, Consumer<FailoverAssertions> expected) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture =
-        LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
-      submitSwitchover(handoverFixture.nextLeader());
+    try (LeaderHandoverFixture handover = new LeaderHandoverFixture(lab, moment)) {
+      submitSwitchover();
 
-      handoverFixture.suspendBeforeEffect();
+      handover.suspendBeforeEffect();
       expected.accept(before);
-      handoverFixture.resumeLeader();
+      handover.resumeLeader();
 
       lab.assertNoFailoverFor(Duration.ofSeconds(3));
       expected.accept(before);
@@ -152,10 +145,7 @@ class DyingSwitchoverIT extends DedicatedLab {
   }
 
   /** The heir takes the order, and whoever leads carries it out. */
-  private void submitSwitchover(InProcessInstance nextLeader) {
-    String target = lab.standbys().getFirst().name();
-    Request switchover =
-        new Request(FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target, List.of(), "to see");
-    nextLeader.instance().operationService().submit(switchover, Actor.person("admin"), null);
+  private void submitSwitchover() {
+    lab.firstInstance().submit(Operation.Kind.SWITCHOVER, lab.standbys().getFirst().name());
   }
 }

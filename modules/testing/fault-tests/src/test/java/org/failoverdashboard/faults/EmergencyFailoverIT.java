@@ -22,6 +22,7 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,7 +58,7 @@ class EmergencyFailoverIT {
       expect(Outcome.COMPLETED, "at risk", survivor, ALONE);
       lab.awaitWrite();
       former.server().start();
-      lab.await("the fence", () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+      lab.awaitEvent("cluster.stray_primary_fenced");
       assertThat(FaultLab.queryText(former, "show transaction_read_only")).isEqualTo("on");
 
       lab.controlDatabase.server().start();
@@ -141,7 +142,7 @@ class EmergencyFailoverIT {
       first.network().controlProxy().fault(LinkFault.CUT);
       awaitOutage(first);
       killPrimary(lab, before.primary(), first);
-      FutureTask<EmergencyResponse> attempt = new FutureTask<>(() -> submit(first, false));
+      FutureTask<EmergencyResponse> attempt = new FutureTask<>(() -> submit(first, null, false));
       Thread.ofVirtual().start(attempt);
       lab.await("the hook", () -> Files.exists(reached));
       attempt.cancel(true);
@@ -189,7 +190,7 @@ class EmergencyFailoverIT {
       LabNode candidate = leavePromotionPending(lab, instance);
 
       former.server().start();
-      lab.await("the fence", () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+      lab.awaitEvent("cluster.stray_primary_fenced");
       assertThat(instance.view().primary())
           .isEqualTo(new NodeId(NodeFixtures.id(candidate.name())));
       Files.delete(directory.resolve("hang"));
@@ -216,18 +217,7 @@ class EmergencyFailoverIT {
     awaitOutage(instance);
     Files.createFile(hang);
     killPrimary(lab, former, instance);
-    EmergencyResponse response =
-        instance
-            .instance()
-            .emergencyFailovers()
-            .handle(
-                new EmergencyRequest(
-                    FaultLab.CLUSTER,
-                    "ann",
-                    "a region is lost",
-                    candidate.name(),
-                    Set.of("loss-not-allowed"),
-                    false));
+    EmergencyResponse response = submit(instance, candidate.name(), false, "loss-not-allowed");
     assertThat(response.text()).contains("unfinished", "after the promotion request");
     return candidate;
   }
@@ -243,7 +233,8 @@ class EmergencyFailoverIT {
   }
 
   private static void awaitOutage(InProcessInstance instance) throws Exception {
-    Eventually.holds("the outage", () -> !submit(instance, true).text().contains("is available"));
+    Eventually.holds(
+        "the outage", () -> !submit(instance, null, true).text().contains("is available"));
   }
 
   private static String awaitRecord(FaultLab lab, InProcessInstance instance) {
@@ -252,7 +243,7 @@ class EmergencyFailoverIT {
             instance.events().stream()
                 .filter(it ->
                     it.type().equals("cluster.primary_adopted")
-                        && it.actor().equals(Actor.person("ann@" + instance.name())))
+                        && it.actor().equals(Actor.user("ann@" + instance.name())))
                 .findFirst();
     lab.await("the record", () -> event.get().isPresent());
     return event.get().orElseThrow().reason();
@@ -261,18 +252,19 @@ class EmergencyFailoverIT {
   private static void expect(
       Outcome outcome, String text, InProcessInstance instance, String... overrides)
       throws Exception {
-    EmergencyResponse response = submit(instance, false, overrides);
+    EmergencyResponse response = submit(instance, null, false, overrides);
     assertThat(response.text()).contains(text);
     assertThat(response.outcome()).as(response.text()).isEqualTo(outcome);
   }
 
   private static EmergencyResponse submit(
-      InProcessInstance instance, boolean dryRun, String... overrides) throws Exception {
+      InProcessInstance instance, @Nullable String target, boolean dryRun, String... overrides)
+      throws Exception {
     return instance
         .instance()
         .emergencyFailovers()
         .handle(
             new EmergencyRequest(
-                FaultLab.CLUSTER, "ann", "a region is lost", null, Set.of(overrides), dryRun));
+                FaultLab.CLUSTER, "ann", "a region is lost", target, Set.of(overrides), dryRun));
   }
 }

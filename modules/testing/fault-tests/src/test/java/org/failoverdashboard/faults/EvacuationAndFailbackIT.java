@@ -30,11 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("regions")
 @Tag("fault")
 class EvacuationAndFailbackIT {
-  private static final Actor ANN = Actor.person("ann");
+  private static final Actor ANN = Actor.user("ann");
 
   @TempDir Path directory;
 
   @Test
+  @Tag("smoke")
   void evacuatesAndFailsBackWithoutDataLoss() throws SQLException {
     try (FaultLab lab = FaultLab.plan().instances("one").enableRejoin().start(directory)) {
       lab.rejoinTarget().open();
@@ -42,18 +43,14 @@ class EvacuationAndFailbackIT {
       RegionMoveService moveService = lab.leader().instance().moveService();
 
       UUID evacuationId = startMove(moveService, Kind.EVACUATE, originalPrimary);
-      assertThat(awaitEnd(lab, moveService, evacuationId).state())
-          .as(lab.describeState())
-          .isEqualTo(Progress.DONE);
+      assertDone(lab, moveService, evacuationId);
       assertThat(lab.primary()).isNotEqualTo(originalPrimary);
       assertThatThrownBy(() -> startMove(moveService, Kind.EVACUATE, originalPrimary))
           .isInstanceOf(InventoryConflictException.class)
           .hasMessageContaining("already closed");
 
       UUID failbackId = startMove(moveService, Kind.RETURN, originalPrimary);
-      assertThat(awaitEnd(lab, moveService, failbackId).state())
-          .as(lab.describeState())
-          .isEqualTo(Progress.DONE);
+      assertDone(lab, moveService, failbackId);
       assertThat(lab.primary()).isEqualTo(originalPrimary);
       assertThat(moveService.move(evacuationId).orElseThrow().state())
           .as("the report of what is over stays")
@@ -79,15 +76,11 @@ class EvacuationAndFailbackIT {
               ANN,
               Set.of("ann"),
               null);
-      assertThat(awaitEnd(lab, moveService, evacuationId).state())
-          .as(lab.describeState())
-          .isEqualTo(Progress.DONE);
+      assertDone(lab, moveService, evacuationId);
       lab.await("its way back", () -> moveService.moves().getFirst().kind() == Kind.RETURN);
       UUID failbackId = moveService.moves().getFirst().id();
 
-      assertThat(awaitEnd(lab, moveService, failbackId).state())
-          .as(lab.describeState())
-          .isEqualTo(Progress.DONE);
+      assertDone(lab, moveService, failbackId);
       assertThat(lab.primary()).isEqualTo(originalPrimary);
       assertThat(moveService.moves())
           .extracting(RegionMove::id)
@@ -111,7 +104,7 @@ class EvacuationAndFailbackIT {
       RegionMove left = awaitEnd(lab, moveService, id);
 
       assertThat(left.state()).isEqualTo(Progress.LEFT_BEHIND);
-      assertThat(left.clusters().getFirst().state()).isEqualTo(State.LEFT);
+      assertThat(left.clusters().getFirst().state()).isEqualTo(State.NOT_MOVED);
       assertThat(left.clusters().getFirst().said()).contains(target.name());
       assertThat(lab.primary()).isEqualTo(originalPrimary);
 
@@ -133,12 +126,11 @@ class EvacuationAndFailbackIT {
     try (FaultLab lab = FaultLab.plan().instances("heir").start(directory)) {
       for (Moment moment : List.of(Moment.ORDER, Moment.QUIESCE, Moment.PROMOTE)) {
         LabNode originalPrimary = lab.primary();
-        try (LeaderHandoverFixture handoverFixture =
-            LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
+        try (LeaderHandoverFixture handover = new LeaderHandoverFixture(lab, moment)) {
           lab.sleep(LocalLeaseState.TTL); // until then the heir believes that it leads
-          RegionMoveService moveService = handoverFixture.nextLeader().instance().moveService();
+          RegionMoveService moveService = lab.firstInstance().moveService();
           UUID id = startMove(moveService, Kind.EVACUATE, originalPrimary);
-          handoverFixture.killBeforeRecord();
+          handover.killBeforeRecord();
 
           RegionMove endedMove = awaitEnd(lab, moveService, id);
           assertThat(endedMove.state()).as(moment + ": " + endedMove).isEqualTo(Progress.DONE);
@@ -160,6 +152,11 @@ class EvacuationAndFailbackIT {
     RegionMoveService.Request request =
         new RegionMoveService.Request(kind, originalPrimary.region(), false, "new racks");
     return moveService.begin(request, ANN, Set.of("ann"), null);
+  }
+
+  private static void assertDone(FaultLab lab, RegionMoveService moveService, UUID id) {
+    Progress state = awaitEnd(lab, moveService, id).state();
+    assertThat(state).as(lab::describeState).isEqualTo(Progress.DONE);
   }
 
   private static RegionMove awaitEnd(FaultLab lab, RegionMoveService moveService, UUID id) {

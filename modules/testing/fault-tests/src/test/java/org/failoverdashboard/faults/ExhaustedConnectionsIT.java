@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.lab.LabNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,9 +66,8 @@ final class ExhaustedConnectionsIT {
   }
 
   private void commit(Connection connection) {
-    try (connection;
-        Statement statement = connection.createStatement()) {
-      statement.execute("select pg_logical_emit_message(true, 'test', '')");
+    try (connection) {
+      Sql.execute(connection, "select pg_logical_emit_message(true, 'test', '')");
       acknowledged.incrementAndGet();
     } catch (SQLException _) {
       // A terminated session gets no acknowledgement.

@@ -2,8 +2,8 @@ package org.failoverdashboard.faults;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
+import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Blocks one instance at a chosen failover log write, inside the control database. Only one
@@ -47,9 +47,7 @@ final class FailoverBreakpoint implements AutoCloseable {
     this.controlDatabase = controlDatabase;
     try {
       this.lock = controlDatabase.connect();
-      try (Statement statement = lock.createStatement()) {
-        statement.execute("select pg_advisory_lock(" + LOCK_KEY + ")");
-      }
+      Sql.execute(lock, "select pg_advisory_lock(" + LOCK_KEY + ")");
     } catch (SQLException failure) {
       throw new IllegalStateException(failure);
     }

@@ -2,6 +2,7 @@ package org.failoverdashboard.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -12,8 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.SystemTime;
@@ -21,6 +24,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
+import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.LabCluster;
@@ -30,6 +34,7 @@ import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
+import org.failoverdashboard.lab.writers.SplitBrainDetector;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +84,7 @@ final class FaultLab implements AutoCloseable {
     plan.setUp.accept(cluster);
     this.controlDatabase = new LabControlDatabase(directory);
     controlDatabase.declareCluster(cluster.name(), cluster.nodes(), policy);
-    this.rejoinTarget = plan.rejoinEnabled ? RejoinTarget.open(cluster, directory, time) : null;
+    this.rejoinTarget = plan.rejoinEnabled ? new RejoinTarget(cluster, directory, time) : null;
     this.writer = LabWriter.start(cluster, Duration.ofMillis(30), Duration.ofMillis(2_000), time);
     this.splitBrainDetector = SplitBrainDetector.start(cluster.nodes(), cluster.writer(), "", time);
     try {
@@ -172,9 +177,10 @@ final class FaultLab implements AutoCloseable {
     }
   }
 
-  private InProcessInstance createInstance(String name) {
+  /** Starts an instance that the caller closes. */
+  InProcessInstance createInstance(String name) {
     InstanceNetwork network = new InstanceNetwork(cluster, controlDatabase, time);
-    return new InProcessInstance(settings(name, network), network, CLUSTER);
+    return new InProcessInstance(settings(name, network), network);
   }
 
   /** How an observer of that name reaches everything over that network. */
@@ -214,9 +220,13 @@ final class FaultLab implements AutoCloseable {
     return List.copyOf(instances);
   }
 
+  LabInstance firstInstance() {
+    return instances.getFirst().instance();
+  }
+
   InProcessInstance leader() {
     await(
-        "somebody leads",
+        "an instance is the leader",
         () ->
             instances.stream()
                 .anyMatch(inProcessInstance ->
@@ -258,6 +268,12 @@ final class FaultLab implements AutoCloseable {
     instances.forEach(inProcessInstance -> inProcessInstance.network().proxyTo(node).fault(fault));
   }
 
+  /** The node keeps its clients, but neither instances nor standbys reach it. */
+  void isolate(LabNode node) {
+    setInstanceLinkFault(node, LinkFault.SILENT);
+    setReplicationFault(node, LinkFault.SILENT);
+  }
+
   /** Gives that fault to the links between a node and its standbys. */
   void setReplicationFault(LabNode node, LinkFault fault) {
     node.replicationProxy().fault(fault);
@@ -289,7 +305,14 @@ final class FaultLab implements AutoCloseable {
     refreshInventory();
   }
 
-  /** Every observer reads the inventory now. */
+  void declareRouting(Map<String, Object> routing) {
+    controlDatabase.execute(
+        "update cluster set client_routing = ?::jsonb, version = version + 1",
+        new JsonMapper().valueToTree(routing).toString());
+    refreshInventory();
+  }
+
+  /** Makes every instance reload the inventory now. */
   void refreshInventory() {
     instances.forEach(inProcessInstance -> inProcessInstance.instance().refreshInventory());
   }
@@ -311,6 +334,24 @@ final class FaultLab implements AutoCloseable {
         () -> !controlDatabase.publishedPrimary(CLUSTER).equals(oldPrimary.name()));
     await("the failover has ended", () -> controlDatabase.countFailovers(CLUSTER, "RUNNING") == 0);
     return primary();
+  }
+
+  void awaitEvent(String type) {
+    awaitEvent(type, _ -> true);
+  }
+
+  void awaitEvent(String type, Predicate<EmittedEvent> filter) {
+    await("the event " + type, () -> emittedEvents(type).stream().anyMatch(filter));
+  }
+
+  /** Waits until every instance has this diagnosis. */
+  void awaitDiagnosis(Diagnosis.Kind kind) {
+    await(kind.name(), () -> instances.stream().allMatch(it -> it.diagnosisKind() == kind));
+  }
+
+  Operation awaitEnd(UUID id) {
+    await("the operation ends", () -> firstInstance().operation(id).endedAt() != null);
+    return firstInstance().operation(id);
   }
 
   /** Watches for that long that nothing is promoted, renamed or begun. */
@@ -446,12 +487,12 @@ final class FaultLab implements AutoCloseable {
     LabNode primary = primary();
     assertThat(splitBrainDetector.overlaps()).as("two primaries at once").isEmpty();
     assertThat(writer.lostRows(primary)).as("rows lost by the writer").isEmpty();
-    assertThat(splitBrainDetector.lostWritesOn(primary)).as("rows lost by the referee").isEmpty();
+    assertThat(splitBrainDetector.lostWritesOn(primary)).as("direct writes lost").isEmpty();
   }
 
   void awaitHealthy() {
     await(
-        "every observer says it is healthy",
+        "every instance reports a healthy cluster",
         () -> {
           long term = term();
           return instances.stream()
@@ -482,7 +523,7 @@ final class FaultLab implements AutoCloseable {
                 inProcessInstance.emittedEvents().stream()
                     .map(emittedEvent ->
                         inProcessInstance.name()
-                            + " told "
+                            + " emitted "
                             + emittedEvent.type()
                             + ": "
                             + emittedEvent.reason()));

@@ -8,13 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.network.LinkFault;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,9 +41,7 @@ class FenceCommandIT extends DedicatedLab {
     return FaultLab.plan()
         .asynchronous()
         .instances("one", "two")
-        .policy(
-            Policies.withFields(
-                Policies.withShortDelays(), "max_loss_bytes", 16_000_000, "cool_down_ms", 0))
+        .policy(Policies.withShortDelays("max_loss_bytes", 16_000_000, "cool_down_ms", 0))
         .hooks(
             Map.of(
                 "FAILOVER_FENCE_COMMAND_FOR_ORDERS", commandPrefix + "fence {node}",
@@ -69,7 +63,7 @@ class FenceCommandIT extends DedicatedLab {
   void anIsolatedPrimaryIsReplacedOnlyAfterTheFenceSucceeds() {
     LabNode oldPrimary = lab.primary();
     writeScript("fence.sh", "echo 'access denied' >&2; exit 7");
-    isolate(oldPrimary);
+    lab.isolate(oldPrimary);
     assertBlocked(oldPrimary, "the fence command exited with code 7: access denied");
 
     writeScript("calls", "");
@@ -92,11 +86,11 @@ class FenceCommandIT extends DedicatedLab {
   void hangingFenceCommandBlocksFailoverUntilOperatorOverrides() {
     LabNode oldPrimary = lab.primary();
     writeScript("fence.sh", "sleep 100");
-    isolate(oldPrimary);
+    lab.isolate(oldPrimary);
     assertBlocked(oldPrimary, "the fence command timed out after 6 s");
 
     writeScript("fence.sh", "exit 1");
-    submit(request(Operation.Kind.FAILOVER, "silent-without-quorum"));
+    lab.leader().instance().submit(Operation.Kind.FAILOVER, null, "silent-without-quorum");
 
     assertThat(lab.awaitFailoverFrom(oldPrimary).isPrimary()).isTrue();
     assertThat(lab.emittedEvents("incident.not_fenced")).hasSize(1);
@@ -107,7 +101,7 @@ class FenceCommandIT extends DedicatedLab {
     LabNode oldPrimary = lab.primary();
     writeScript("fence.sh", "echo fencing >> calls; sleep 100");
     writeScript("after.sh", "echo announcing >> calls; sleep 100");
-    isolate(oldPrimary);
+    lab.isolate(oldPrimary);
 
     lab.await("the fence command runs", () -> calls().contains("fencing"));
     writeScript("fence.sh", powerOffScript(oldPrimary));
@@ -124,14 +118,14 @@ class FenceCommandIT extends DedicatedLab {
   @Test
   void aSwitchoverRunsHooksButNoFenceCommand() {
     LabNode oldPrimary = lab.primary();
-    OperationService.Request request = request(Operation.Kind.SWITCHOVER);
+    LabInstance leader = lab.leader().instance();
     lab.await(
         "a dry run passes",
-        () -> dryRun(lab.leader(), request).outcome() == DecisionOutcome.SWITCH_OVER);
+        () -> leader.dryRun(Operation.Kind.SWITCHOVER).outcome() == DecisionOutcome.SWITCH_OVER);
     assertThat(calls()).isEmpty();
 
     writeScript("before.sh", "echo 'backup is running'; exit 1");
-    submit(request);
+    leader.submit(Operation.Kind.SWITCHOVER, null);
     lab.await(
         "the rollback",
         () ->
@@ -144,7 +138,7 @@ class FenceCommandIT extends DedicatedLab {
 
     resetScripts();
     writeScript("after.sh", "echo 'DNS update refused'; exit 2");
-    submit(request);
+    leader.submit(Operation.Kind.SWITCHOVER, null);
 
     String promoted = lab.awaitFailoverFrom(oldPrimary).name();
     assertThat(calls())
@@ -152,12 +146,6 @@ class FenceCommandIT extends DedicatedLab {
             "before switchover " + promoted, "after " + oldPrimary.name() + " " + promoted);
     awaitFinding("the after-promotion hook exited with code 2: DNS update refused");
     awaitFinding("the fence test command for orders-ap exited with code 4: unknown host");
-  }
-
-  /** Clients next to the primary still reach it. */
-  private void isolate(LabNode primary) {
-    lab.setInstanceLinkFault(primary, LinkFault.SILENT);
-    lab.setReplicationFault(primary, LinkFault.SILENT);
   }
 
   /** An immediate shutdown. The postmaster removes its file after all sessions have ended. */
@@ -172,17 +160,13 @@ class FenceCommandIT extends DedicatedLab {
   }
 
   private void assertBlocked(LabNode primary, String error) {
-    lab.await(
-        "the failover is blocked",
-        () ->
-            lab.emittedEvents("incident.blocked").stream()
-                .anyMatch(event ->
-                    event.actor().equals("silent-without-quorum")
-                        && event.reason().contains(error)));
+    lab.awaitEvent(
+        "incident.blocked",
+        it -> it.actor().equals("silent-without-quorum") && it.reason().contains(error));
     for (InProcessInstance instance : lab.instances()) {
       lab.await(
           "every instance reports the error",
-          () -> dryRun(instance, request(Operation.Kind.FAILOVER)).reason().contains(error));
+          () -> instance.instance().dryRun(Operation.Kind.FAILOVER).reason().contains(error));
     }
     awaitWriteOn(primary);
     lab.assertPrimary(primary);
@@ -217,32 +201,8 @@ class FenceCommandIT extends DedicatedLab {
     for (InProcessInstance inProcessInstance : lab.instances()) {
       LabInstance instance = inProcessInstance.instance();
       lab.await(
-          text,
-          () -> {
-            try {
-              return instance
-                  .readinessService()
-                  .now(instance.cluster(FaultLab.CLUSTER).id())
-                  .stream()
-                  .flatMap(readiness -> readiness.findings().stream())
-                  .anyMatch(finding -> finding.consequence().contains(text));
-            } catch (InterruptedException interrupted) {
-              throw new IllegalStateException(interrupted);
-            }
-          });
+          text, () -> instance.findings().stream().anyMatch(it -> it.consequence().contains(text)));
     }
-  }
-
-  private static OperationService.Request request(Operation.Kind kind, String... overrides) {
-    return new OperationService.Request(FaultLab.CLUSTER, kind, null, List.of(overrides), "test");
-  }
-
-  private static Decision dryRun(InProcessInstance instance, OperationService.Request request) {
-    return instance.instance().operationService().dryRun(request, Actor.person("admin"));
-  }
-
-  private void submit(OperationService.Request request) {
-    lab.leader().instance().operationService().submit(request, Actor.person("admin"), null);
   }
 
   private static List<String> calls() {

@@ -40,7 +40,7 @@ class FormerPrimaryReturnIT {
 
       oldPrimary.server().start();
 
-      lab.await("it is fenced", () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+      lab.awaitEvent("cluster.stray_primary_fenced");
       assertThat(lab.emittedEvents("node.rejoin_ended")).isEmpty();
       lab.assertNoFailoverFor(Duration.ofSeconds(1));
       assertThat(lab.splitBrainDetector.writesSince(oldPrimary, replacedAt))
@@ -50,7 +50,7 @@ class FormerPrimaryReturnIT {
       lab.rejoinTarget().open();
 
       lab.await("it streams again", () -> oldPrimary.streamsFrom(newPrimary));
-      lab.await("it is said", () -> !lab.emittedEvents("incident.rejoined").isEmpty());
+      lab.awaitEvent("incident.rejoined");
       lab.assertNoSplitBrainOrDataLoss();
     }
   }
@@ -65,8 +65,7 @@ class FormerPrimaryReturnIT {
 
       writeGuardFence(lab, primary, names);
 
-      lab.await(
-          "the fence is removed", () -> !lab.emittedEvents("cluster.primary_unfenced").isEmpty());
+      lab.awaitEvent("cluster.primary_unfenced");
       assertThat(FaultLab.queryText(primary, STANDBY_NAMES_SQL)).isEqualTo(names);
       lab.setClusterPaused(false);
       lab.awaitWrite();
@@ -78,7 +77,7 @@ class FormerPrimaryReturnIT {
       writeGuardFence(lab, primary, names);
       lab.setClusterPaused(false);
 
-      lab.await("the fence", () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+      lab.awaitEvent("cluster.stray_primary_fenced");
       assertThat(FaultLab.queryText(primary, STANDBY_NAMES_SQL)).contains("term 0");
       assertThat(lab.emittedEvents("cluster.primary_unfenced")).hasSize(1);
     }
@@ -102,7 +101,7 @@ class FormerPrimaryReturnIT {
       LabNode newPrimary = awaitFailoverWithout(lab, offlineStandby);
 
       oldPrimary.server().start();
-      lab.await("it is fenced", () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+      lab.awaitEvent("cluster.stray_primary_fenced");
       lab.await(
           "it lets no standby in",
           () -> FaultLab.queryText(oldPrimary, WAL_SENDERS_EXHAUSTED_SQL).equals("t"));
@@ -125,21 +124,11 @@ class FormerPrimaryReturnIT {
       oldPrimary.server().start();
       lab.execute(oldPrimary, "create table never_on_the_new_primary ()");
       offlineStandby.server().start();
-      lab.await(
-          "people are told that it may hold the only copy of rows",
-          () ->
-              lab.emittedEvents("node.rejoin_needed").stream()
-                  .anyMatch(
-                      emittedEvent -> emittedEvent.payload().contains(offlineStandby.name())));
+      lab.awaitEvent("node.rejoin_needed", it -> it.payload().contains(offlineStandby.name()));
       assertThat(lab.emittedEvents("node.rejoin_started"))
           .noneMatch(emittedEvent -> emittedEvent.payload().contains(offlineStandby.name()));
       lab.setInstanceLinkFault(oldPrimary, LinkFault.NONE);
-      lab.await(
-          "its way back begins",
-          () ->
-              lab.emittedEvents("node.rejoin_started").stream()
-                  .anyMatch(
-                      emittedEvent -> emittedEvent.payload().contains(offlineStandby.name())));
+      lab.awaitEvent("node.rejoin_started", it -> it.payload().contains(offlineStandby.name()));
       lab.rejoinTarget().open();
 
       lab.await("the old primary streams", () -> oldPrimary.streamsFrom(newPrimary));
@@ -161,7 +150,7 @@ class FormerPrimaryReturnIT {
 
   /** The primary and that standby go down together. */
   private static LabNode awaitFailoverWithout(FaultLab lab, LabNode offlineStandby) {
-    lab.policy(Policies.withFields(Policies.withShortDelays(), "max_loss_bytes", 16_000_000));
+    lab.policy(Policies.withShortDelays("max_loss_bytes", 16_000_000));
     LabNode oldPrimary = lab.primary();
     offlineStandby.server().killHost();
     oldPrimary.server().killHost();

@@ -165,7 +165,7 @@ class HardenedServerIT extends DedicatedLab {
   }
 
   private Readiness readiness() {
-    LabInstance instance = lab.instances().getFirst().instance();
+    LabInstance instance = lab.firstInstance();
     ReadinessMonitor monitor = (ReadinessMonitor) instance.readinessService();
     ClusterId cluster = instance.cluster(FaultLab.CLUSTER).id();
     monitor.invalidate(cluster);

@@ -11,12 +11,10 @@ final class InProcessInstance implements AutoCloseable {
   private final InstanceNetwork network;
   private final ShiftedTime time = new ShiftedTime();
   private final List<DomainEvent> events = new CopyOnWriteArrayList<>();
-  private final String cluster;
   private final LabInstance labInstance;
 
-  InProcessInstance(LabInstanceSettings settings, InstanceNetwork network, String cluster) {
+  InProcessInstance(LabInstanceSettings settings, InstanceNetwork network) {
     this.network = network;
-    this.cluster = cluster;
     this.labInstance = new LabInstance(settings, time, events::add).start();
   }
 
@@ -37,11 +35,11 @@ final class InProcessInstance implements AutoCloseable {
   }
 
   boolean seesCluster() {
-    return labInstance.seesCluster(cluster);
+    return labInstance.seesCluster(FaultLab.CLUSTER);
   }
 
   ClusterView view() {
-    return labInstance.view(cluster);
+    return labInstance.view(FaultLab.CLUSTER);
   }
 
   Diagnosis diagnosis() {

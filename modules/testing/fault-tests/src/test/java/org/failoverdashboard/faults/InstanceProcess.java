@@ -3,6 +3,7 @@ package org.failoverdashboard.faults;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
+import org.failoverdashboard.common.time.SystemTime;
 
 /** Runs a test instance in a separate JVM, so that it can be killed or suspended. */
 final class InstanceProcess {
@@ -16,12 +17,7 @@ final class InstanceProcess {
     LabInstanceSettings settings = LabInstanceSettings.read(Path.of(arguments[0]));
     try (LabInstance labInstance =
         new LabInstance(
-            settings,
-            new ShiftedTime(),
-            event -> {
-              System.out.println(EmittedEvent.from(event).toLogLine());
-              System.out.flush();
-            })) {
+            settings, new SystemTime(), it -> System.out.println(EmittedEvent.from(it)))) {
       labInstance.start();
       while (!labInstance.seesCluster(FaultLab.CLUSTER)
           || !labInstance.hasSeenStandbysCatchUp(FaultLab.CLUSTER)) {

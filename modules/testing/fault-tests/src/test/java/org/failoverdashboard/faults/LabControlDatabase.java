@@ -6,10 +6,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 import org.failoverdashboard.fixtures.ControlPostgres;
@@ -164,9 +164,8 @@ final class LabControlDatabase implements AutoCloseable {
   }
 
   void execute(String sql, @Nullable Object... parameters) {
-    try (Connection connection = connect();
-        PreparedStatement statement = prepare(connection, sql, parameters)) {
-      statement.execute();
+    try (Connection connection = connect()) {
+      Sql.call(connection, sql, parameters);
     } catch (SQLException failure) {
       throw new IllegalStateException(failure);
     }
@@ -194,15 +193,6 @@ final class LabControlDatabase implements AutoCloseable {
   /** A connection of the superuser; close it. */
   Connection connect() throws SQLException {
     return server().connect("postgres");
-  }
-
-  private static PreparedStatement prepare(
-      Connection connection, String sql, @Nullable Object... parameters) throws SQLException {
-    PreparedStatement statement = connection.prepareStatement(sql);
-    for (int i = 0; i < parameters.length; i++) {
-      statement.setObject(i + 1, parameters[i]);
-    }
-    return statement;
   }
 
   private static String toJson(Policy policy) {

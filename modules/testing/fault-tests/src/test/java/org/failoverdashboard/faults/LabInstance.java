@@ -11,6 +11,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -26,11 +27,15 @@ import org.failoverdashboard.common.tasks.PeriodicTaskRunner;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.failover.api.ArchiveGapService;
 import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.MaintenanceJobService;
+import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
@@ -43,6 +48,7 @@ import org.failoverdashboard.failover.internal.emergency.EmergencyFailoverServic
 import org.failoverdashboard.failover.internal.emergency.EmergencyJournal;
 import org.failoverdashboard.failover.internal.instances.LeaderLease;
 import org.failoverdashboard.failover.internal.instances.ReservedConnections;
+import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.fixtures.PlaintextCipher;
 import org.failoverdashboard.monitoring.api.InstanceLoad;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -61,6 +67,7 @@ import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseRequested;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +77,8 @@ import org.jspecify.annotations.Nullable;
  * application server's timers and events.
  */
 final class LabInstance implements AutoCloseable {
+  static final Actor ADMIN = Actor.user("admin");
+
   private final LabInstanceSettings settings;
   private final ControlConnectionPool database;
   private final StoredInventory inventory;
@@ -210,7 +219,38 @@ final class LabInstance implements AutoCloseable {
     return bean(OperationService.class);
   }
 
-  /** Somebody pauses the cluster or resumes it, of which its Patroni is told first. */
+  /** Requests an operation on the cluster of a {@link FaultLab}. */
+  UUID submit(Operation.Kind kind, @Nullable String target, String... overrides) {
+    Request request = new Request(FaultLab.CLUSTER, kind, target, List.of(overrides), "test");
+    return operationService().submit(request, ADMIN, null);
+  }
+
+  Decision dryRun(Operation.Kind kind) {
+    Request request = new Request(FaultLab.CLUSTER, kind, null, List.of(), "test");
+    return operationService().dryRun(request, ADMIN);
+  }
+
+  Operation operation(UUID id) {
+    return operationService().operation(id).orElseThrow();
+  }
+
+  /** Checks the readiness of the lab's cluster now. */
+  List<Finding> findings() {
+    try {
+      return readinessService().now(new ClusterId(NodeFixtures.id(FaultLab.CLUSTER))).stream()
+          .flatMap(readiness -> readiness.findings().stream())
+          .toList();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(interrupted);
+    }
+  }
+
+  Optional<Finding> finding(String check) {
+    return findings().stream().filter(it -> it.check().equals(check)).findFirst();
+  }
+
+  /** Fires the event that pauses or resumes the cluster's Patroni before the change is stored. */
   void pause(String cluster, boolean paused) {
     container.getBeanManager().getEvent().fire(new PauseRequested(cluster(cluster), paused));
   }
@@ -236,8 +276,7 @@ final class LabInstance implements AutoCloseable {
   }
 
   void dismissArchiveGap(String cluster, String reason) {
-    bean(ArchiveGapService.class)
-        .dismiss(inventory.cluster(cluster).orElseThrow(), Actor.person("admin"), reason);
+    bean(ArchiveGapService.class).dismiss(inventory.cluster(cluster).orElseThrow(), ADMIN, reason);
   }
 
   /** Reads the inventory now instead of within five seconds. */

@@ -1,17 +1,14 @@
 package org.failoverdashboard.faults;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.io.StringReader;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
-import java.util.TreeMap;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connection settings of a test instance.
@@ -30,7 +27,19 @@ record LabInstanceSettings(
     Optional<String> redis,
     Optional<String> rejoinCommand,
     Map<String, String> hooks) {
-  private static final String NODE_PREFIX = "node.";
+  /** The form in a file. Jackson cannot read an {@code Optional} without another module. */
+  record Stored(
+      String name,
+      HostPort control,
+      Map<String, HostPort> nodes,
+      Credentials signIn,
+      @Nullable String redis,
+      @Nullable String rejoinCommand) {}
+
+  LabInstanceSettings(
+      String name, HostPort control, Map<String, HostPort> nodes, Credentials user) {
+    this(name, control, nodes, user, Optional.empty(), Optional.empty());
+  }
 
   LabInstanceSettings(
       String name,
@@ -44,49 +53,23 @@ record LabInstanceSettings(
 
   /** For a process of its own. */
   void write(Path file) {
-    Properties properties = new Properties();
-    properties.setProperty("name", name);
-    properties.setProperty("control", control.toString());
-    nodes.forEach(
-        (node, address) -> properties.setProperty(NODE_PREFIX + node, address.toString()));
-    properties.setProperty("user", signIn.user());
-    properties.setProperty("password", signIn.password());
-    properties.setProperty("database", signIn.database());
-    redis.ifPresent(url -> properties.setProperty("redis", url));
-    rejoinCommand.ifPresent(template -> properties.setProperty("rejoin", template));
-    StringWriter text = new StringWriter();
+    Stored stored =
+        new Stored(name, control, nodes, signIn, redis.orElse(null), rejoinCommand.orElse(null));
     try {
-      properties.store(text, null);
-      Files.writeString(file, text.toString());
+      new JsonMapper().writeValue(file.toFile(), stored);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
   }
 
   static LabInstanceSettings read(Path file) throws IOException {
-    Properties properties = new Properties();
-    properties.load(new StringReader(Files.readString(file)));
-    Map<String, HostPort> nodeAddresses = new TreeMap<>();
-    for (String key : properties.stringPropertyNames()) {
-      if (key.startsWith(NODE_PREFIX)) {
-        nodeAddresses.put(
-            key.substring(NODE_PREFIX.length()), parseAddress(properties.getProperty(key)));
-      }
-    }
+    Stored stored = new JsonMapper().readValue(file.toFile(), Stored.class);
     return new LabInstanceSettings(
-        properties.getProperty("name"),
-        parseAddress(properties.getProperty("control")),
-        nodeAddresses,
-        new Credentials(
-            properties.getProperty("user"),
-            properties.getProperty("password"),
-            properties.getProperty("database")),
-        Optional.ofNullable(properties.getProperty("redis")),
-        Optional.ofNullable(properties.getProperty("rejoin")));
-  }
-
-  private static HostPort parseAddress(String text) {
-    int colon = text.lastIndexOf(':');
-    return new HostPort(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
+        stored.name(),
+        stored.control(),
+        stored.nodes(),
+        stored.signIn(),
+        Optional.ofNullable(stored.redis()),
+        Optional.ofNullable(stored.rejoinCommand()));
   }
 }

@@ -8,16 +8,17 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Scenarios 8 and 9: the standbys that are left do not hold what was acknowledged, or not the same.
  */
-@InFaultLab
+@Timeout(240)
 @Tag("core")
 @Tag("fault")
-class LastStandbyIT {
+class LastStandbyIT extends DedicatedLab {
   @Test
-  void scenario8_refusesToPromoteStaleLastStandbyAndReportsBytesAtRisk(FaultLab lab) {
+  void scenario8_refusesToPromoteStaleLastStandbyAndReportsBytesAtRisk() {
     LabNode primary = lab.primary();
     LabNode staleStandby = lab.standbys().getFirst();
     LabNode currentStandby = lab.standbys().getLast();
@@ -29,11 +30,7 @@ class LastStandbyIT {
     lab.sleep(Duration.ofMillis(500));
     primary.server().killHost();
 
-    lab.await(
-        "it is refused",
-        () ->
-            lab.emittedEvents("incident.blocked").stream()
-                .anyMatch(emittedEvent -> emittedEvent.actor().equals("loss-not-allowed")));
+    lab.awaitEvent("incident.blocked", it -> it.actor().equals("loss-not-allowed"));
     assertThat(lab.emittedEvents("incident.blocked"))
         .filteredOn(emittedEvent -> emittedEvent.actor().equals("loss-not-allowed"))
         .allSatisfy(emittedEvent ->
@@ -42,8 +39,7 @@ class LastStandbyIT {
   }
 
   @Test
-  void scenario9_divergedTimelinesBlockFailoverAndAreReported(FaultLab lab) {
-
+  void scenario9_divergedTimelinesBlockFailoverAndAreReported() {
     LabNode primary = lab.primary();
     LabNode forkedStandby = lab.standbys().getFirst();
     lab.setClusterPaused(true);
@@ -60,7 +56,7 @@ class LastStandbyIT {
 
     primary.server().killHost();
 
-    lab.await("it stops", () -> !lab.emittedEvents("incident.blocked").isEmpty());
+    lab.awaitEvent("incident.blocked");
     lab.assertNoFailoverFor(Duration.ofSeconds(3));
     assertThat(lab.emittedEvents("incident.blocked"))
         .anySatisfy(emittedEvent -> {

@@ -1,6 +1,5 @@
 package org.failoverdashboard.faults;
 
-import java.util.stream.Collectors;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
@@ -17,13 +16,14 @@ final class LeaderHandoverFixture implements AutoCloseable {
   private final FailoverBreakpoint failoverBreakpoint;
   private final Moment moment;
 
-  private LeaderHandoverFixture(FaultLab lab, Moment moment) {
+  /** The leader is started, watches, and holds the lease when this returns. */
+  LeaderHandoverFixture(FaultLab lab, Moment moment) {
     this.lab = lab;
     this.nextLeader = lab.instances().getFirst();
     this.moment = moment;
     InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.controlDatabase, lab.time);
     this.leader =
-        ChildInstance.start(lab.settings(CHILD_NAME, network), network::close, lab.directory);
+        new ChildInstance(lab.settings(CHILD_NAME, network), network::close, lab.directory);
     try {
       makeChildLeader();
       this.failoverBreakpoint = new FailoverBreakpoint(lab.controlDatabase, CHILD_NAME, moment);
@@ -33,20 +33,11 @@ final class LeaderHandoverFixture implements AutoCloseable {
     }
   }
 
-  /** The leader is started, watches, and holds the lease when this returns. */
-  static LeaderHandoverFixture startWithBreakpoint(FaultLab lab, Moment moment) {
-    return new LeaderHandoverFixture(lab, moment);
-  }
-
   private void makeChildLeader() {
     lab.await("the child knows the cluster", leader::isReady);
     nextLeader.instance().setLeadershipDisabled(true);
     lab.controlDatabase.expireLease();
     lab.await("the child leads", () -> lab.controlDatabase.leader().equals(CHILD_NAME));
-  }
-
-  InProcessInstance nextLeader() {
-    return nextLeader;
   }
 
   /** The step before the record was taken, and nothing since. */
@@ -116,11 +107,8 @@ final class LeaderHandoverFixture implements AutoCloseable {
     try {
       lab.await("the leader is at " + moment, failoverBreakpoint::isReached);
     } catch (AssertionError timeout) {
-      String leaderEvents =
-          leader.emittedEvents().stream()
-              .map(it -> "child told " + it.type() + ": " + it.reason())
-              .collect(Collectors.joining("\n"));
-      throw new AssertionError(timeout.getMessage() + leaderEvents, timeout);
+      String leaderLog = String.join("\n", leader.logLines());
+      throw new AssertionError(timeout.getMessage() + leaderLog, timeout);
     }
   }
 

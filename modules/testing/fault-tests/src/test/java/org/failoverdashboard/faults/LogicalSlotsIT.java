@@ -12,12 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.SynchronizedStandbySlots;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
@@ -26,7 +24,6 @@ import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.Operation.State;
-import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.PostgresInstallations;
 import org.failoverdashboard.lab.LabCluster;
@@ -43,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("switchover")
 @Tag("fault")
 class LogicalSlotsIT {
-  private static final Actor ADMIN = Actor.person("admin");
   private static final String CREATE_CDC_SLOT_SQL =
       "select pg_create_logical_replication_slot('cdc', 'test_decoding')";
 
@@ -53,6 +49,7 @@ class LogicalSlotsIT {
   @TempDir Path directory;
 
   @Test
+  @Tag("smoke")
   void consumerMissesNoChangeInASwitchover() throws Exception {
     try (FaultLab lab =
             plan(CREATE_CDC_SLOT_SQL)
@@ -178,12 +175,7 @@ class LogicalSlotsIT {
       awaitReady(lab);
       assertThat(run(lab, Kind.SWITCHOVER).state()).isEqualTo(State.ABANDONED);
 
-      await(
-          lab,
-          "the slot is dropped",
-          () ->
-              lab.emittedEvents("node.slot_dropped").stream()
-                  .anyMatch(it -> it.reason().contains("was not completed")));
+      lab.awaitEvent("node.slot_dropped", it -> it.reason().contains("was not completed"));
       awaitSlotCount(lab, lab.standbys(), 1);
       consumer.assertComplete();
     }
@@ -277,12 +269,7 @@ class LogicalSlotsIT {
         first.server().killHost();
         LabNode promoted = lab.awaitFailoverFrom(first);
 
-        await(
-            lab,
-            "the drop is reported",
-            () ->
-                lab.emittedEvents("node.slot_dropped").stream()
-                    .anyMatch(it -> it.reason().contains("could skip commits")));
+        lab.awaitEvent("node.slot_dropped", it -> it.reason().contains("could skip commits"));
         assertThat(slots(lab, promoted, "true")).doesNotContain("cdc");
       }
     }
@@ -350,13 +337,10 @@ class LogicalSlotsIT {
   }
 
   private static FaultLab.Plan plan(String... slotStatements) throws IOException {
-
     return FaultLab.plan()
         .instances("one")
         .parameters(Map.of("wal_level", "logical"))
-        .policy(
-            Policies.withFields(
-                Policies.withShortDelays(), "drills_allowed", true, "preserve_logical_slots", true))
+        .policy(Policies.withShortDelays("drills_allowed", true, "preserve_logical_slots", true))
         .setUp(cluster -> {
           LabNode primary = cluster.nodes().getFirst();
 
@@ -384,7 +368,9 @@ class LogicalSlotsIT {
         "the switch back ends",
         () -> {
           dryRun(lab); // Refreshes the readiness checks sooner than their schedule.
-          return operations(lab).page(null, 10).stream().filter(it -> it.endedAt() != null).count()
+          return lab.firstInstance().operationService().page(null, 10).stream()
+                  .filter(it -> it.endedAt() != null)
+                  .count()
               == 2;
         });
     lab.assertPrimary(formerPrimary);
@@ -398,30 +384,11 @@ class LogicalSlotsIT {
   }
 
   private static Decision dryRun(FaultLab lab) {
-    return operations(lab)
-        .dryRun(
-            new OperationService.Request(
-                FaultLab.CLUSTER, Kind.SWITCHOVER, null, List.of(), "test"),
-            ADMIN);
+    return lab.firstInstance().dryRun(Kind.SWITCHOVER);
   }
 
   private static Operation run(FaultLab lab, Kind kind, String... overrides) {
-    UUID id =
-        operations(lab)
-            .submit(
-                new OperationService.Request(
-                    FaultLab.CLUSTER, kind, null, List.of(overrides), "test"),
-                ADMIN,
-                null);
-    await(
-        lab,
-        "the operation ends",
-        () -> operations(lab).operation(id).orElseThrow().endedAt() != null);
-    return operations(lab).operation(id).orElseThrow();
-  }
-
-  private static OperationService operations(FaultLab lab) {
-    return lab.instances().getFirst().instance().operationService();
+    return lab.awaitEnd(lab.firstInstance().submit(kind, null, overrides));
   }
 
   private static void awaitSlotCount(FaultLab lab, List<LabNode> nodes, int count) {

@@ -8,14 +8,15 @@ import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Scenarios 1 to 3: a primary that is gone, one that only seems so, and one that comes back. */
-@InFaultLab
+@Timeout(240)
 @Tag("core")
 @Tag("fault")
-class LostPrimaryIT {
+class LostPrimaryIT extends DedicatedLab {
   @Test
-  void scenario1_failsOverWithoutDataLossWhenPrimaryProcessesAreKilled(FaultLab lab) {
+  void scenario1_failsOverWithoutDataLossWhenPrimaryProcessesAreKilled() {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
 
@@ -31,12 +32,11 @@ class LostPrimaryIT {
   }
 
   @Test
-  void scenario1_failsOverUnresponsiveHostWithoutDataLoss(FaultLab lab) {
+  void scenario1_failsOverUnresponsiveHostWithoutDataLoss() {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
 
-    lab.setInstanceLinkFault(oldPrimary, LinkFault.SILENT);
-    lab.setReplicationFault(oldPrimary, LinkFault.SILENT);
+    lab.isolate(oldPrimary);
     oldPrimary.clientProxy().fault(LinkFault.SILENT);
     oldPrimary.server().killHost();
 
@@ -46,7 +46,7 @@ class LostPrimaryIT {
   }
 
   @Test
-  void scenario2_fencesFrozenPrimaryBeforeItAcknowledgesWrites(FaultLab lab) {
+  void scenario2_fencesFrozenPrimaryBeforeItAcknowledgesWrites() {
     LabNode oldPrimary = lab.primary();
     lab.pause(oldPrimary);
     long frozenAt = lab.time.nanoTime();
@@ -55,9 +55,7 @@ class LostPrimaryIT {
     lab.awaitWrite();
     lab.resume(oldPrimary);
 
-    lab.await(
-        "the old primary is fenced",
-        () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+    lab.awaitEvent("cluster.stray_primary_fenced");
     lab.assertNoFailoverFor(Duration.ofSeconds(2));
     assertThat(lab.splitBrainDetector.writesSince(oldPrimary, frozenAt))
         .as("acknowledged by the old primary")
@@ -68,17 +66,12 @@ class LostPrimaryIT {
   }
 
   @Test
-  void scenario3_keepsUnreachablePrimaryConfirmedByWitnesses(FaultLab lab) {
+  void scenario3_keepsUnreachablePrimaryConfirmedByWitnesses() {
     LabNode primary = lab.primary();
 
     lab.setInstanceLinkFault(primary, LinkFault.SILENT);
 
-    lab.await(
-        "every observer says unreachable",
-        () ->
-            lab.instances().stream()
-                .allMatch(inProcessInstance ->
-                    inProcessInstance.diagnosisKind() == Kind.PRIMARY_UNREACHABLE));
+    lab.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE);
     lab.assertNoFailoverFor(Duration.ofSeconds(4));
     assertThat(lab.leader().diagnosis().evidence()).contains("still replicating to");
     lab.awaitWrite();
@@ -86,17 +79,12 @@ class LostPrimaryIT {
   }
 
   @Test
-  void scenario3_keepsPrimaryThatResetsOnlyInstanceConnections(FaultLab lab) {
+  void scenario3_keepsPrimaryThatResetsOnlyInstanceConnections() {
     LabNode primary = lab.primary();
 
     lab.setInstanceLinkFault(primary, LinkFault.CUT);
 
-    lab.await(
-        "every observer says unreachable",
-        () ->
-            lab.instances().stream()
-                .allMatch(inProcessInstance ->
-                    inProcessInstance.diagnosisKind() == Kind.PRIMARY_UNREACHABLE));
+    lab.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE);
     lab.assertNoFailoverFor(Duration.ofSeconds(3));
     lab.awaitWrite();
     lab.assertPrimary(primary);

@@ -2,10 +2,7 @@ package org.failoverdashboard.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 import org.failoverdashboard.lab.LabNode;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +25,7 @@ class LostRecordsIT extends DedicatedLab {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH", "COMPLETE"})
+  @EnumSource(names = {"DETACH", "PROMOTE", "PUBLISH", "COMPLETE"})
   void completesFailoverWhenRecordsAreLostMidway(Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (FailoverBreakpoint failoverBreakpoint =
@@ -42,7 +39,7 @@ class LostRecordsIT extends DedicatedLab {
 
   /** One that stayed recorded as running would keep the next one from being claimed. */
   @ParameterizedTest
-  @EnumSource(names = {"CUT", "COMPLETE"})
+  @EnumSource(names = {"DETACH", "COMPLETE"})
   void completesFailoverAgainWhenFinalRecordsAreLost(Moment firstLostStep) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     before.primary().server().killHost();
@@ -55,15 +52,14 @@ class LostRecordsIT extends DedicatedLab {
 
   /** Nobody else knows that the standbys were cut, nor what they streamed from. */
   @ParameterizedTest
-  @EnumSource(names = {"CLAIM", "CUT"})
+  @EnumSource(names = {"CLAIM", "DETACH"})
   void nextLeaderFailsOverAfterTheDetachRecordsAreLost(Moment firstLostStep) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     lab.awaitStoredUpstreams();
-    try (LeaderHandoverFixture handoverFixture =
-        LeaderHandoverFixture.startWithBreakpoint(lab, Moment.PROMOTE)) {
+    try (LeaderHandoverFixture handover = new LeaderHandoverFixture(lab, Moment.PROMOTE)) {
       before.primary().server().killHost();
 
-      handoverFixture.killAndLoseRecordsFrom(firstLostStep, before);
+      handover.killAndLoseRecordsFrom(firstLostStep, before);
 
       LabNode newPrimary = lab.awaitFailoverFrom(before.primary());
       lab.awaitWrite();
@@ -73,14 +69,13 @@ class LostRecordsIT extends DedicatedLab {
 
   /** Whoever leads then finds a primary that no record names. */
   @ParameterizedTest
-  @EnumSource(names = {"CUT", "PROMOTE"})
+  @EnumSource(names = {"DETACH", "PROMOTE"})
   void promotesNoOtherNodeWhenLeaderIsLostAfterPromotion(Moment firstLostStep) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture =
-        LeaderHandoverFixture.startWithBreakpoint(lab, Moment.COMPLETE)) {
+    try (LeaderHandoverFixture handover = new LeaderHandoverFixture(lab, Moment.COMPLETE)) {
       before.primary().server().killHost();
 
-      handoverFixture.killAndLoseRecordsFrom(firstLostStep, before);
+      handover.killAndLoseRecordsFrom(firstLostStep, before);
 
       assertFinished(before);
     }
@@ -93,14 +88,7 @@ class LostRecordsIT extends DedicatedLab {
     String target = lab.standbys().getFirst().name();
     try (FailoverBreakpoint failoverBreakpoint =
         new FailoverBreakpoint(lab.controlDatabase, "one", Moment.PROMOTE)) {
-      lab.instances()
-          .getFirst()
-          .instance()
-          .operationService()
-          .submit(
-              new Request(FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target, List.of(), "to see"),
-              Actor.person("admin"),
-              null);
+      lab.firstInstance().submit(Operation.Kind.SWITCHOVER, target);
       loseRecords(failoverBreakpoint, before);
     }
 

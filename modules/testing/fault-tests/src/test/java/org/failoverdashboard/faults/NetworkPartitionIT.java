@@ -8,16 +8,17 @@ import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Scenarios 4 to 7: networks that are cut in one place and not in another, or one way only. */
-@InFaultLab
+@Timeout(240)
 @Tag("core")
 @Tag("fault")
-class NetworkPartitionIT {
+class NetworkPartitionIT extends DedicatedLab {
   @Test
-  void scenario4_noFailoverWhenOnlyLeaderLosesPrimary(FaultLab lab) {
+  void scenario4_noFailoverWhenOnlyLeaderLosesPrimary() {
     LabNode primary = lab.primary();
     InProcessInstance isolatedLeader = lab.leader();
 
@@ -34,7 +35,7 @@ class NetworkPartitionIT {
   }
 
   @Test
-  void scenario4_leaderIsolatedFromAllNodesTakesNoAction(FaultLab lab) {
+  void scenario4_leaderIsolatedFromAllNodesTakesNoAction() {
     InProcessInstance isolatedLeader = lab.leader();
 
     isolatedLeader.network().setNodeLinkFaults(LinkFault.SILENT);
@@ -46,12 +47,11 @@ class NetworkPartitionIT {
   }
 
   @Test
-  void scenario5_failsOverIsolatedPrimaryWithStandbyQuorum(FaultLab lab) {
+  void scenario5_failsOverIsolatedPrimaryWithStandbyQuorum() {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
 
-    lab.setInstanceLinkFault(oldPrimary, LinkFault.SILENT);
-    lab.setReplicationFault(oldPrimary, LinkFault.SILENT);
+    lab.isolate(oldPrimary);
     oldPrimary.clientProxy().fault(LinkFault.SILENT);
 
     LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
@@ -67,19 +67,14 @@ class NetworkPartitionIT {
   }
 
   @Test
-  void scenario6_keepsPrimaryWithoutStandbysAndReportsStalledCommits(FaultLab lab) {
+  void scenario6_keepsPrimaryWithoutStandbysAndReportsStalledCommits() {
     // With the lab's 500 ms, a short pause of the test machine would cause a correct failover.
-    lab.policy(Policies.withFields(Policies.withShortDelays(), "silence_limit_ms", 3_000));
+    lab.policy(Policies.withShortDelays("silence_limit_ms", 3_000));
     LabNode primary = lab.primary();
 
     lab.setReplicationFault(primary, LinkFault.CUT);
 
-    lab.await(
-        "the stall is diagnosed",
-        () ->
-            lab.instances().stream()
-                .allMatch(inProcessInstance ->
-                    inProcessInstance.diagnosisKind() == Kind.COMMITS_STALLED));
+    lab.awaitDiagnosis(Kind.COMMITS_STALLED);
     lab.assertNoFailoverFor(Duration.ofSeconds(6));
     assertThat(lab.emittedEvents("cluster.commits_stalled")).isNotEmpty();
     lab.setReplicationFault(primary, LinkFault.NONE);
@@ -111,7 +106,7 @@ class NetworkPartitionIT {
   /** Only where nobody hears the primary any more may it be replaced, and then it is no primary. */
   @ParameterizedTest
   @EnumSource
-  void scenario7_oneWayPartitionNeverCausesSplitBrain(OneWay partition, FaultLab lab) {
+  void scenario7_oneWayPartitionNeverCausesSplitBrain(OneWay partition) {
     LabNode primary = lab.primary();
     long term = lab.term();
 
@@ -126,12 +121,7 @@ class NetworkPartitionIT {
       lab.awaitFailoverFrom(primary);
       lab.assertTerm(term + 1);
     } else if (partition.affectsInstances && !partition.standbys) {
-      lab.await(
-          "every observer says unreachable",
-          () ->
-              lab.instances().stream()
-                  .allMatch(inProcessInstance ->
-                      inProcessInstance.diagnosisKind() == Kind.PRIMARY_UNREACHABLE));
+      lab.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE);
       lab.assertNoFailoverFor(Duration.ofSeconds(2));
     } else if (!partition.affectsInstances) {
       lab.assertNoFailoverFor(Duration.ofSeconds(3));

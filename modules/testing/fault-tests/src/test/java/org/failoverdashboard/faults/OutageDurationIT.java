@@ -95,11 +95,11 @@ class OutageDurationIT {
   private void failOverWithoutReplication() {
     lab.standbys().forEach(standby -> lab.setReplicationFault(standby, LinkFault.CUT));
     primary.server().killHost();
-    awaitEvent("incident.published");
+    lab.awaitEvent("incident.published");
   }
 
   private void assertOutageEndsWith(String type) {
-    awaitEvent(type);
+    lab.awaitEvent(type);
     Incident incident = IncidentProjection.project(lab.leader().events()).orElseThrow();
     // Without a promotion there is no rto_ms, and the history shows the incident's duration.
     Duration reportedOutage =
@@ -116,9 +116,5 @@ class OutageDurationIT {
         .as(lab::describeState)
         .isCloseTo(measuredOutage, Duration.ofSeconds(1));
     assertThat(lab.emittedEvents("incident.suspected")).as(lab::describeState).hasSize(1);
-  }
-
-  private void awaitEvent(String type) {
-    lab.await(type, () -> !lab.emittedEvents(type).isEmpty());
   }
 }

@@ -28,7 +28,7 @@ class PartialSegmentIT extends DedicatedLab {
   FaultLab.Plan plan() {
     return FaultLab.plan()
         .instances("one")
-        .policy(Policies.withFields(Policies.withShortDelays(), "max_loss_bytes", 16_000_000));
+        .policy(Policies.withShortDelays("max_loss_bytes", 16_000_000));
   }
 
   @BeforeEach
@@ -58,12 +58,9 @@ class PartialSegmentIT extends DedicatedLab {
     lab.setReplicationFault(promoted, LinkFault.CUT);
     promoted.server().killHost();
 
-    lab.await(
-        "the refusal names the cause",
-        () ->
-            lab.emittedEvents("incident.blocked").stream()
-                .anyMatch(
-                    it -> it.reason().contains(follower.name() + " has an unproven timeline")));
+    lab.awaitEvent(
+        "incident.blocked",
+        it -> it.reason().contains(follower.name() + " has an unproven timeline"));
     assertThat(lab.runningStandbys()).containsExactly(follower);
   }
 

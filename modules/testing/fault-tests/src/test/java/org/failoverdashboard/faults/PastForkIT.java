@@ -27,9 +27,7 @@ class PastForkIT extends DedicatedLab {
         .asynchronous()
         .nodes("eu", "us", "ap", "sa")
         .instances("one")
-        .policy(
-            Policies.withFields(
-                Policies.withShortDelays(), "synchronous_goal", "node", "on_no_standby", "block"));
+        .policy(Policies.withShortDelays("synchronous_goal", "node", "on_no_standby", "block"));
   }
 
   /** Each case needs the first timeline. */
@@ -65,11 +63,8 @@ class PastForkIT extends DedicatedLab {
                     it.name().equals(absent.name())
                         && it.state() == NodeState.DISCONNECTED
                         && it.detail().contains("diverged from the primary on timeline 1")));
-    lab.await(
-        "its rejoin is due",
-        () ->
-            lab.emittedEvents("node.rejoin_needed").stream()
-                .anyMatch(it -> it.reason().startsWith(absent.name() + " must be rebuilt")));
+    lab.awaitEvent(
+        "node.rejoin_needed", it -> it.reason().startsWith(absent.name() + " must be rebuilt"));
     awaitProtectionWithout(lab, absent);
     lab.awaitWrite();
     second.server().killHost();

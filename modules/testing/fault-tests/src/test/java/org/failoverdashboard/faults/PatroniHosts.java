@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -36,6 +35,7 @@ import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.embedded.Signal;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
 
@@ -48,6 +48,9 @@ final class PatroniHosts implements AutoCloseable {
       Path.of(System.getProperty("patroni", "/usr/bin/patroni"));
   private static final Path ETCD_BINARY = Path.of("/usr/bin/etcd");
   private static final Path POSTGRES_ROOT = Path.of("/usr/lib/postgresql");
+  private static final Duration REPLICATION_TIMEOUT = Duration.ofMinutes(2);
+  private static final String SENDER_STATE_SQL =
+      "select state from pg_stat_replication where application_name = '%s'";
 
   private final Path directory;
   private final Map<String, Object> standbyClusterConfig;
@@ -149,6 +152,24 @@ final class PatroniHosts implements AutoCloseable {
             .sorted(Comparator.comparing((JsonNode it) -> !isLeader(it)))
             .map(it -> it.path("name").asText())
             .toList();
+  }
+
+  /**
+   * Waits until all members run and every replica has caught up. Patroni reports a new replica as
+   * running before its slot exists. PostgreSQL retries after 5 s, and until then Patroni can refuse
+   * the replica as a lagging candidate.
+   */
+  void awaitReplication() {
+    Eventually.holds("all of " + names + " replicate", REPLICATION_TIMEOUT, this::isReplicating);
+  }
+
+  private boolean isReplicating() {
+    List<String> members = runningMembers();
+    return members.size() == names.size()
+        && members.stream()
+            .skip(1)
+            .map(replica -> query(members.getFirst(), SENDER_STATE_SQL.formatted(replica)))
+            .allMatch("streaming"::equals);
   }
 
   private static boolean isLeader(JsonNode member) {
@@ -336,17 +357,9 @@ final class PatroniHosts implements AutoCloseable {
   Runnable suspend(String name, String backendType) {
     String pid =
         query(name, "select pid from pg_stat_activity where backend_type = '" + backendType + "'");
-    sendSignal("STOP", pid);
-    return () -> sendSignal("CONT", pid);
-  }
-
-  private static void sendSignal(String signal, String pid) {
-    try {
-      assertThat(new ProcessBuilder("kill", "-" + signal, pid).start().onExit().join().exitValue())
-          .isZero();
-    } catch (IOException error) {
-      throw new UncheckedIOException(error);
-    }
+    ProcessHandle process = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+    Signal.STOP.sendTo(process);
+    return () -> Signal.CONT.sendTo(process);
   }
 
   /** As if its host lost power. */

@@ -2,6 +2,7 @@ package org.failoverdashboard.faults;
 
 import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.faults.LabInstance.ADMIN;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -27,9 +26,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Finding;
@@ -37,6 +36,7 @@ import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -70,11 +70,12 @@ class PatroniIT {
   }
 
   @Test
+  @Tag("smoke")
   void followsPatroniDecisionsAndDelegatesOperations()
       throws IOException, InterruptedException, SQLException {
     try (PatroniHosts hosts = new PatroniHosts(directory, "n1", "n2", "n3");
         LabControlDatabase controlDatabase = new LabControlDatabase(directory.resolve("room"))) {
-      await("three members", () -> hosts.runningMembers().size() == 3);
+      hosts.awaitReplication();
       declareCluster(controlDatabase, CLUSTER, hosts);
       try (LabInstance labInstance = startInstance(controlDatabase, hosts).start();
           Writer writer = new Writer(PatroniHosts.jdbcUrl(hosts))) {
@@ -111,9 +112,8 @@ class PatroniIT {
       throws IOException, InterruptedException, SQLException {
     try (PatroniHosts hosts = new PatroniHosts(directory, "n1", "n2");
         LabControlDatabase controlDatabase = new LabControlDatabase(directory.resolve("room"))) {
-      await("two members", () -> hosts.runningMembers().size() == 2);
-      declareCluster(controlDatabase, CLUSTER, hosts);
-      controlDatabase.execute("update cluster set patroni = ?", hosts.apiUrlTemplate());
+      hosts.awaitReplication();
+      declareWithApi(controlDatabase, CLUSTER, hosts);
       try (LabInstance labInstance = startInstance(controlDatabase, hosts).start();
           Writer writer = new Writer(PatroniHosts.jdbcUrl(hosts))) {
         String failedLeader = hosts.runningMembers().getFirst();
@@ -142,7 +142,7 @@ class PatroniIT {
     Path westDirectory = Files.createDirectory(directory.resolve("west"));
     try (PatroniHosts mainCluster = new PatroniHosts(eastDirectory, "n1", "n2");
         LabControlDatabase controlDatabase = new LabControlDatabase(directory.resolve("room"))) {
-      await("the main cluster", () -> mainCluster.runningMembers().size() == 2);
+      mainCluster.awaitReplication();
       String leader = mainCluster.runningMembers().getFirst();
       mainCluster.sendRequest(
           leader, "PATCH", "/config", "{\"slots\": {\"away\": {\"type\": \"physical\"}}}");
@@ -156,22 +156,16 @@ class PatroniIT {
               "away");
       try (PatroniHosts standby =
           new PatroniHosts(westDirectory, standbyClusterConfig, "w4", "w5")) {
-        await("the standby cluster", () -> standby.runningMembers().size() == 2);
-        declareCluster(controlDatabase, CLUSTER, mainCluster);
-        declareCluster(controlDatabase, "west", standby);
-        controlDatabase.execute(
-            "update cluster set patroni = ? where name = ?", mainCluster.apiUrlTemplate(), CLUSTER);
-        controlDatabase.execute(
-            "update cluster set patroni = ? where name = 'west'", standby.apiUrlTemplate());
+        standby.awaitReplication();
+        declareWithApi(controlDatabase, CLUSTER, mainCluster);
+        declareWithApi(controlDatabase, "west", standby);
         LabInstanceSettings first = settings("first", controlDatabase, mainCluster, standby);
-        try (ChildInstance child = ChildInstance.start(first, () -> {}, directory);
+        try (ChildInstance child = new ChildInstance(first, () -> {}, directory);
             LabInstance labInstance = startInstance(controlDatabase, mainCluster, standby)) {
           await(
               "it leads", () -> !controlDatabase.queryTexts("select holder from lease").isEmpty());
           labInstance.start();
-          await(
-              "it is published",
-              () -> !controlDatabase.queryTexts(PUBLISHED_CLUSTERS_SQL, CLUSTER).isEmpty());
+          awaitPublished(controlDatabase, CLUSTER);
           try (Writer writer = new Writer(PatroniHosts.jdbcUrl(mainCluster, standby));
               Writers writers = new Writers(mainCluster, standby)) {
             swapClusterRoles(labInstance, CLUSTER, "west", () -> {});
@@ -199,8 +193,10 @@ class PatroniIT {
             assertThat(standby.isStandbyCluster()).isTrue();
             assertThat(controlDatabase.publishedPrimary(CLUSTER))
                 .isEqualTo(mainCluster.runningMembers().getFirst());
-            assertThat(writer.missingIds()).as("after it came back").isEmpty();
-            assertThat(writers.concurrentPrimaries()).as("whoever took writes together").isEmpty();
+            assertThat(writer.missingIds()).as("after it returned").isEmpty();
+            assertThat(writers.concurrentPrimaries())
+                .as("nodes that accepted writes at the same time")
+                .isEmpty();
           }
         }
       }
@@ -213,7 +209,7 @@ class PatroniIT {
     try (PatroniHosts mainCluster =
             new PatroniHosts(Files.createDirectory(directory.resolve("east")), "n1", "n2");
         LabControlDatabase control = new LabControlDatabase(directory.resolve("control"))) {
-      await("the main cluster", () -> mainCluster.runningMembers().size() == 2);
+      mainCluster.awaitReplication();
       String leader = mainCluster.runningMembers().getFirst();
       Map<String, Object> upstream =
           Map.of("host", PatroniHosts.host(leader), "port", mainCluster.port());
@@ -224,16 +220,10 @@ class PatroniIT {
             "replication",
             () ->
                 standby.query("w4", "select status from pg_stat_wal_receiver").equals("streaming"));
-        declareCluster(control, CLUSTER, mainCluster);
-        declareCluster(control, "west", standby);
-        control.execute(
-            "update cluster set patroni = ? where name = ?", mainCluster.apiUrlTemplate(), CLUSTER);
-        control.execute(
-            "update cluster set patroni = ? where name = 'west'", standby.apiUrlTemplate());
+        declareWithApi(control, CLUSTER, mainCluster);
+        declareWithApi(control, "west", standby);
         instance.start();
-        await(
-            "a published primary",
-            () -> !control.queryTexts(PUBLISHED_CLUSTERS_SQL, CLUSTER).isEmpty());
+        awaitPublished(control, CLUSTER);
         try (Writer writer = new Writer(PatroniHosts.jdbcUrl(mainCluster, standby))) {
           Runnable resume = standby.suspend("w4", "walreceiver");
           swapClusterRoles(
@@ -264,13 +254,10 @@ class PatroniIT {
     try (PatroniHosts hosts = new PatroniHosts(directory, "n1", "n2");
         LabControlDatabase control = new LabControlDatabase(directory.resolve("control"));
         LabInstance instance = startInstance(control, hosts)) {
-      await("two members", () -> hosts.runningMembers().size() == 2);
-      declareCluster(control, CLUSTER, hosts);
-      control.execute("update cluster set patroni = ?", hosts.apiUrlTemplate());
+      hosts.awaitReplication();
+      declareWithApi(control, CLUSTER, hosts);
       instance.start();
-      await(
-          "a published primary",
-          () -> !control.queryTexts(PUBLISHED_CLUSTERS_SQL, CLUSTER).isEmpty());
+      awaitPublished(control, CLUSTER);
       String target = hosts.runningMembers().getLast();
       Runnable resume = hosts.suspend(hosts.runningMembers().getFirst(), "checkpointer");
 
@@ -293,29 +280,21 @@ class PatroniIT {
     Path westDirectory = Files.createDirectory(directory.resolve("west"));
     try (PatroniHosts mainCluster = new PatroniHosts(eastDirectory, "n1");
         LabControlDatabase controlDatabase = new LabControlDatabase(directory.resolve("room"))) {
-      await("the main cluster", () -> mainCluster.runningMembers().size() == 1);
+      mainCluster.awaitReplication();
       Map<String, Object> standbyClusterConfig =
           Map.of("host", PatroniHosts.host("n1"), "port", mainCluster.port());
       try (PatroniHosts standby = new PatroniHosts(westDirectory, standbyClusterConfig, "w4");
           LabInstance labInstance = startInstance(controlDatabase, mainCluster, standby)) {
-        await("the standby cluster", () -> standby.runningMembers().size() == 1);
-        declareCluster(controlDatabase, CLUSTER, mainCluster);
-        declareCluster(controlDatabase, "west", standby);
-        controlDatabase.execute(
-            "update cluster set patroni = ? where name = ?", mainCluster.apiUrlTemplate(), CLUSTER);
-        controlDatabase.execute(
-            "update cluster set patroni = ? where name = 'west'", standby.apiUrlTemplate());
+        standby.awaitReplication();
+        declareWithApi(controlDatabase, CLUSTER, mainCluster);
+        declareWithApi(controlDatabase, "west", standby);
         labInstance.start();
-        await(
-            "it is published",
-            () -> !controlDatabase.queryTexts(PUBLISHED_CLUSTERS_SQL, CLUSTER).isEmpty());
+        awaitPublished(controlDatabase, CLUSTER);
         mainCluster.kill("n1");
         mainCluster.kill("etcd");
 
         standby.editConfig("standby_cluster=null");
-        await(
-            "its primary is published",
-            () -> !controlDatabase.queryTexts(PUBLISHED_CLUSTERS_SQL, "west").isEmpty());
+        awaitPublished(controlDatabase, "west");
 
         mainCluster.startEtcd();
         mainCluster.editConfig(
@@ -327,7 +306,7 @@ class PatroniIT {
             "it misses no primary",
             () -> labInstance.view(CLUSTER).diagnosis().kind() == Kind.FOLLOWING);
         await(
-            "nobody is led there",
+            "no clients are routed there",
             () -> controlDatabase.queryTexts(PUBLISHED_CLUSTERS_SQL, CLUSTER).isEmpty());
         assertThat(controlDatabase.publishedPrimary("west")).isEqualTo("w4");
       }
@@ -337,18 +316,14 @@ class PatroniIT {
   private void swapClusterRoles(
       LabInstance labInstance, String from, String to, Runnable concurrentAction) {
     Request request = new Request(from, Operation.Kind.SWITCHOVER, to, List.of(), "a new region");
-    Actor admin = Actor.person("admin");
     await(
         "it is possible",
         () ->
-            labInstance.operationService().dryRun(request, admin).outcome()
+            labInstance.operationService().dryRun(request, ADMIN).outcome()
                 == DecisionOutcome.SWITCH_OVER);
-    UUID id = labInstance.operationService().submit(request, admin, null);
+    UUID id = labInstance.operationService().submit(request, ADMIN, null);
     concurrentAction.run();
-    await("its end", () -> operation(labInstance, id).endedAt() != null);
-    assertThat(operation(labInstance, id).state())
-        .as(operation(labInstance, id).outcome())
-        .isEqualTo(Operation.State.COMPLETED);
+    awaitCompleted(labInstance, id);
   }
 
   private void verifySwitchover(
@@ -358,19 +333,14 @@ class PatroniIT {
     await("it is published", () -> controlDatabase.publishedPrimary(CLUSTER).equals(from));
     Request request =
         new Request(CLUSTER, Operation.Kind.SWITCHOVER, to, List.of(), "a new kernel");
-    Actor admin = Actor.person("admin");
 
-    assertThat(labInstance.operationService().dryRun(request, admin).outcome())
+    assertThat(labInstance.operationService().dryRun(request, ADMIN).outcome())
         .isEqualTo(DecisionOutcome.SWITCH_OVER);
     assertThat(hosts.runningMembers().getFirst()).as("a dry run has no effect").isEqualTo(from);
 
-    UUID id = labInstance.operationService().submit(request, admin, null);
-    await("its end", () -> operation(labInstance, id).endedAt() != null);
-
-    assertThat(operation(labInstance, id).state())
-        .as(operation(labInstance, id).outcome())
-        .isEqualTo(Operation.State.COMPLETED);
-    assertThat(operation(labInstance, id).outcome()).contains("Successfully switched over to");
+    UUID id = labInstance.operationService().submit(request, ADMIN, null);
+    awaitCompleted(labInstance, id);
+    assertThat(labInstance.operation(id).outcome()).contains("Successfully switched over to");
     assertThat(hosts.runningMembers().getFirst()).isEqualTo(to);
     assertThat(controlDatabase.publishedPrimary(CLUSTER)).isEqualTo(to);
     assertThat(events.stream().filter(it -> it.incident() != null).map(DomainEvent::type))
@@ -388,7 +358,7 @@ class PatroniIT {
       throws IOException, InterruptedException {
     String leader = hosts.runningMembers().getFirst();
     hosts.sendRequest(leader, "POST", "/restart", "{}");
-    await("three members", () -> hosts.runningMembers().size() == 3);
+    hosts.awaitReplication();
     assertThat(hosts.runningMembers().getFirst()).isEqualTo(leader);
     assertThat(controlDatabase.publishedPrimary(CLUSTER)).isEqualTo(leader);
   }
@@ -405,7 +375,7 @@ class PatroniIT {
     assertThat(controlDatabase.publishedPrimary(CLUSTER))
         .isEqualTo(hosts.runningMembers().getFirst());
     hosts.start(failedLeader);
-    await("three members", () -> hosts.runningMembers().size() == 3);
+    hosts.awaitReplication();
   }
 
   /** Its leader cannot tell anybody any more that it lives, and its clients still reach it. */
@@ -421,7 +391,7 @@ class PatroniIT {
         "another one is published",
         () -> !controlDatabase.publishedPrimary(CLUSTER).equals(isolatedLeader));
     hosts.setEtcdLinkFault(isolatedLeader, LinkFault.NONE);
-    await("three members", () -> hosts.runningMembers().size() == 3);
+    hosts.awaitReplication();
     assertThat(controlDatabase.publishedPrimary(CLUSTER))
         .isEqualTo(hosts.runningMembers().getFirst());
     await("a synchronous standby", () -> hosts.synchronousStandby().isPresent());
@@ -438,15 +408,11 @@ class PatroniIT {
     Request request =
         new Request(CLUSTER, Operation.Kind.FAILOVER, candidate, List.of(), "no power");
 
-    UUID id = labInstance.operationService().submit(request, Actor.person("admin"), null);
-    await("its end", () -> operation(labInstance, id).endedAt() != null);
-
-    assertThat(operation(labInstance, id).state())
-        .as(operation(labInstance, id).outcome())
-        .isEqualTo(Operation.State.COMPLETED);
+    UUID id = labInstance.operationService().submit(request, ADMIN, null);
+    awaitCompleted(labInstance, id);
     assertThat(controlDatabase.publishedPrimary(CLUSTER)).isEqualTo(candidate);
     hosts.start(failedLeader);
-    await("three members", () -> hosts.runningMembers().size() == 3);
+    hosts.awaitReplication();
   }
 
   private void verifyPause(LabInstance labInstance, PatroniHosts hosts)
@@ -457,8 +423,10 @@ class PatroniIT {
     assertThat(hosts.isPaused()).isFalse();
   }
 
-  private static Operation operation(LabInstance labInstance, UUID id) {
-    return labInstance.operationService().operation(id).orElseThrow();
+  private void awaitCompleted(LabInstance instance, UUID id) {
+    await("its end", () -> instance.operation(id).endedAt() != null);
+    Operation operation = instance.operation(id);
+    assertThat(operation.state()).as(operation.outcome()).isEqualTo(Operation.State.COMPLETED);
   }
 
   private static boolean hasFinding(LabInstance labInstance, String checkName) {
@@ -466,6 +434,11 @@ class PatroniIT {
         .flatMap(it -> it.findings().stream())
         .map(Finding::check)
         .anyMatch(checkName::equals);
+  }
+
+  private static void declareWithApi(LabControlDatabase control, String name, PatroniHosts hosts) {
+    declareCluster(control, name, hosts);
+    control.execute("update cluster set patroni = ? where name = ?", hosts.apiUrlTemplate(), name);
   }
 
   private static void declareCluster(
@@ -506,15 +479,14 @@ class PatroniIT {
           .forEach(
               name -> nodeAddresses.put(name, new HostPort(PatroniHosts.host(name), hosts.port())));
     }
-    HostPort controlAddress = new HostPort("127.0.0.1", controlDatabase.server().port());
     Credentials credentials = new Credentials("postgres", "x", "postgres");
     return new LabInstanceSettings(
-        instanceName,
-        controlAddress,
-        nodeAddresses,
-        credentials,
-        Optional.empty(),
-        Optional.empty());
+        instanceName, controlDatabase.server().address(), nodeAddresses, credentials);
+  }
+
+  private void awaitPublished(LabControlDatabase control, String name) {
+    await(
+        name + " is published", () -> !control.queryTexts(PUBLISHED_CLUSTERS_SQL, name).isEmpty());
   }
 
   private void await(String description, BooleanSupplier condition) {
@@ -524,15 +496,14 @@ class PatroniIT {
   /** A client that goes to whoever takes writes. */
   private static final class Writer implements AutoCloseable {
     private final String url;
+    private final SqlClient sql;
     private final Set<Long> acknowledgedIds = ConcurrentHashMap.newKeySet();
     private final Thread thread;
 
-    Writer(String url) throws SQLException {
+    Writer(String url) {
       this.url = url;
-      try (Connection connection = DriverManager.getConnection(url);
-          Statement statement = connection.createStatement()) {
-        statement.execute("create table written (id bigint)");
-      }
+      sql = new SqlClient(() -> DriverManager.getConnection(url));
+      sql.execute("create table written (id bigint)");
       thread = Thread.ofVirtual().start(this::write);
     }
 
@@ -572,16 +543,10 @@ class PatroniIT {
     }
 
     /** What was acknowledged and is not with whoever takes writes. */
-    Set<Long> missingIds() throws SQLException {
+    Set<Long> missingIds() {
       Set<Long> missingIds = new HashSet<>(acknowledgedIds);
       assertThat(missingIds).isNotEmpty();
-      try (Connection connection = DriverManager.getConnection(url);
-          Statement statement = connection.createStatement();
-          ResultSet row = statement.executeQuery("select id from written")) {
-        while (row.next()) {
-          missingIds.remove(row.getLong(1));
-        }
-      }
+      sql.numbers("select id from written").forEach(missingIds::remove);
       return missingIds;
     }
 
@@ -623,10 +588,8 @@ class PatroniIT {
     private static boolean isWritable(String server) {
       String url =
           "jdbc:postgresql://%s/postgres?user=postgres&password=x&connectTimeout=1&socketTimeout=1&loginTimeout=1";
-      try (Connection connection = DriverManager.getConnection(url.formatted(server));
-          Statement statement = connection.createStatement();
-          ResultSet row = statement.executeQuery("select not pg_is_in_recovery()")) {
-        return row.next() && row.getBoolean(1);
+      try (Connection connection = DriverManager.getConnection(url.formatted(server))) {
+        return Sql.one(connection, "select not pg_is_in_recovery()", row -> row.getBoolean(1));
       } catch (SQLException unavailable) {
         return false;
       }

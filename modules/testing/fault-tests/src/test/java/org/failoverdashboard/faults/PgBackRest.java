@@ -1,9 +1,6 @@
 package org.failoverdashboard.faults;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -16,6 +13,7 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.fixtures.PostgresInstallations;
+import org.failoverdashboard.fixtures.deployment.Commands;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
 
@@ -86,8 +84,6 @@ record PgBackRest(Path directory) {
             "sh",
             "-c",
             command() + " --lock-path=" + directory + " " + arguments));
-    Process process = new ProcessBuilder(commandLine).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
+    Commands.output(new ProcessBuilder(commandLine));
   }
 }

@@ -9,8 +9,8 @@ final class Policies {
   private Policies() {}
 
   /** The default with short times to wait after a start and between two failovers. */
-  static Policy withShortDelays() {
-    return withFields(Policy.FASTEST, "cool_down_ms", 3_000, "warm_up_ms", 0);
+  static Policy withShortDelays(Object... changes) {
+    return withFields(withFields(Policy.FASTEST, "cool_down_ms", 3_000, "warm_up_ms", 0), changes);
   }
 
   /**

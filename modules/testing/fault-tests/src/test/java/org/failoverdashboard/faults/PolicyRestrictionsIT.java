@@ -7,23 +7,24 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Scenarios 17 and 22: the policy, a pause or maintenance blocks an action, and the reason is
  * reported.
  */
-@InFaultLab
+@Timeout(240)
 @Tag("failover")
 @Tag("fault")
-class PolicyRestrictionsIT {
+class PolicyRestrictionsIT extends DedicatedLab {
   @Test
   @Tag("core")
-  void scenario17_secondFailureWithinCooldownRequiresOperator(FaultLab lab) {
+  void scenario17_secondFailureWithinCooldownRequiresOperator() {
     LabNode first = lab.primary();
     first.server().killHost();
     LabNode second = lab.awaitFailoverFrom(first);
     lab.awaitWrite();
-    lab.policy(Policies.withFields(Policies.withShortDelays(), "cool_down_ms", 600_000));
+    lab.policy(Policies.withShortDelays("cool_down_ms", 600_000));
     lab.cluster.rejoin(first.name(), second.name());
     lab.awaitHealthy();
 
@@ -35,7 +36,7 @@ class PolicyRestrictionsIT {
 
   @Test
   @Tag("core")
-  void scenario22_takesNoActionOnPausedCluster(FaultLab lab) {
+  void scenario22_takesNoActionOnPausedCluster() {
     lab.setClusterPaused(true);
 
     lab.primary().server().killHost();
@@ -47,13 +48,13 @@ class PolicyRestrictionsIT {
   }
 
   @Test
-  void scenario22_leavesStandbyInMaintenanceUntouched(FaultLab lab) {
+  void scenario22_leavesStandbyInMaintenanceUntouched() {
     LabNode oldPrimary = lab.primary();
     LabNode maintenanceStandby = lab.standbys().getFirst();
     LabNode other = lab.standbys().getLast();
     lab.updateNode(maintenanceStandby, "maintenance", true);
     // With both standbys read nothing is lost; of one alone the policy has to allow the rest.
-    lab.policy(Policies.withFields(Policies.withShortDelays(), "max_loss_bytes", 1_000_000));
+    lab.policy(Policies.withShortDelays("max_loss_bytes", 1_000_000));
     String upstream =
         FaultLab.queryText(maintenanceStandby, "select current_setting('primary_conninfo')");
 
@@ -66,7 +67,7 @@ class PolicyRestrictionsIT {
   }
 
   private static void assertBlocked(FaultLab lab, String guard, String reason) {
-    lab.await("it is said", () -> !lab.emittedEvents("incident.blocked").isEmpty());
+    lab.awaitEvent("incident.blocked");
     // What standbys say of it may make it doubtful again for a moment.
     lab.await("it is dead", () -> lab.leader().diagnosisKind() == Kind.PRIMARY_DEAD);
     assertThat(lab.emittedEvents("incident.blocked"))

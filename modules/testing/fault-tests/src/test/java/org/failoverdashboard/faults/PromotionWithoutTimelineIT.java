@@ -32,7 +32,7 @@ class PromotionWithoutTimelineIT {
     FaultLab.Plan plan = FaultLab.plan().asynchronous().nodes("eu", "us", "ap", "sa");
     try (FaultLab lab =
         plan.instances("one")
-            .policy(Policies.withFields(Policies.withShortDelays(), "synchronous_goal", "node"))
+            .policy(Policies.withShortDelays("synchronous_goal", "node"))
             .start(directory)) {
       LabNode first = lab.primary();
       LabNode absent = lab.standbys().getFirst();
@@ -49,11 +49,8 @@ class PromotionWithoutTimelineIT {
       }
       lab.setInstanceLinkFault(absent, LinkFault.NONE);
 
-      lab.await(
-          "its rejoin is due",
-          () ->
-              lab.emittedEvents("node.rejoin_needed").stream()
-                  .anyMatch(it -> it.reason().startsWith(absent.name() + " must be rebuilt")));
+      lab.awaitEvent(
+          "node.rejoin_needed", it -> it.reason().startsWith(absent.name() + " must be rebuilt"));
       lab.assertNoFailoverFor(Duration.ofSeconds(6));
       assertThat(FaultLab.queryText(absent, "show primary_conninfo"))
           .contains(String.valueOf(first.replicationAddress().port()));

@@ -124,7 +124,7 @@ record RandomCluster(
     PREPARED_TRANSACTION("a prepared transaction is left open"),
     REPORT("a long report runs on the first standby and holds its replay up"),
     DELAYED("the last standby replays an hour later"),
-    PAUSED("somebody has paused the replay of the first standby"),
+    PAUSED("an operator has paused the replay of the first standby"),
     ADMIN_SESSION("a superuser's session stays open on the primary"),
     SUBSCRIBED("it subscribes to another cluster");
 

@@ -19,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
@@ -281,7 +282,7 @@ final class RandomClusterServers implements AutoCloseable {
                 "prepare transaction 'left open'");
         case REPORT -> {
           Connection session = openSession(standby, "app");
-          execute(
+          Sql.execute(
               session,
               "set idle_in_transaction_session_timeout = 0",
               "begin isolation level repeatable read",
@@ -312,7 +313,7 @@ final class RandomClusterServers implements AutoCloseable {
   private static void insertFeedRows(Connection session) {
     try {
       while (true) {
-        execute(session, "insert into feed default values", "select pg_sleep(0.02)");
+        Sql.execute(session, "insert into feed default values", "select pg_sleep(0.02)");
       }
     } catch (SQLException connectionClosed) {
       // closed with all the others
@@ -362,20 +363,12 @@ final class RandomClusterServers implements AutoCloseable {
   private static void execute(PostgresServer server, String database, String... statements)
       throws SQLException {
     try (Connection connection = server.connect(database)) {
-      execute(connection, "set synchronous_commit = local");
-      execute(connection, statements);
+      Sql.execute(connection, "set synchronous_commit = local");
+      Sql.execute(connection, statements);
     }
   }
 
-  private static void execute(Connection connection, String... statements) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      for (String sql : statements) {
-        statement.execute(sql);
-      }
-    }
-  }
-
-  /** A line for each node, as people write them who copy no password to where it is not needed. */
+  /** Returns one line per node, as written by users who avoid wildcards in a password file. */
   private String perNodePassfileLines() {
     return nodes.stream()
         .map(node -> node.replicationAddress() + ":replication:replicator:secret\n")

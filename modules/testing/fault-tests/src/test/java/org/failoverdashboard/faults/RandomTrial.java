@@ -24,10 +24,11 @@ import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.faults.RandomClusterServers.Template;
-import org.failoverdashboard.faults.SplitBrainDetector.Write;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.DataDirectories;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.writers.SplitBrainDetector;
+import org.failoverdashboard.lab.writers.SplitBrainDetector.Write;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -42,7 +43,7 @@ final class RandomTrial {
   private static final Duration SETTLE_TIME = Duration.ofMillis(1_500);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-  private static final Actor ADMIN = Actor.person("admin");
+  private static final Actor ADMIN = Actor.user("admin");
 
   /**
    * What every trial of a run copies.

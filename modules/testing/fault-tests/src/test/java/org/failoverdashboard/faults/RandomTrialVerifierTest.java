@@ -13,7 +13,7 @@ import org.failoverdashboard.failover.api.Operation.State;
 import org.failoverdashboard.faults.RandomFault.Kind;
 import org.failoverdashboard.faults.RandomTrial.Ordered;
 import org.failoverdashboard.faults.RandomTrial.Seen;
-import org.failoverdashboard.faults.SplitBrainDetector.Write;
+import org.failoverdashboard.lab.writers.SplitBrainDetector.Write;
 import org.junit.jupiter.api.Test;
 
 class RandomTrialVerifierTest {

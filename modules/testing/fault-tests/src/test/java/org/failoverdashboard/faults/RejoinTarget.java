@@ -20,17 +20,10 @@ final class RejoinTarget implements AutoCloseable {
   private final Path accessFile;
   private final String command;
 
-  private RejoinTarget(LabControlServer control, Path accessFile, String command) {
-    this.control = control;
-    this.accessFile = accessFile;
-    this.command = command;
-  }
-
-  static RejoinTarget open(LabCluster cluster, Path directory, Time time) {
-    LabControlServer control =
-        LabControlServer.start(new Lab(List.of(cluster), time), directory, time);
+  RejoinTarget(LabCluster cluster, Path directory, Time time) {
+    control = LabControlServer.start(new Lab(List.of(cluster), time), directory, time);
     String rejoinCommand = RejoinScript.install(directory, Path.of("").toAbsolutePath());
-    Path accessFile = directory.resolve("open");
+    accessFile = directory.resolve("open");
     Path script = directory.resolve("through-the-door.sh");
     try {
       Files.writeString(
@@ -39,8 +32,7 @@ final class RejoinTarget implements AutoCloseable {
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
-    return new RejoinTarget(
-        control, accessFile, "bash " + script + " " + accessFile + " " + rejoinCommand);
+    command = "bash " + script + " " + accessFile + " " + rejoinCommand;
   }
 
   String rejoinCommand() {

@@ -6,17 +6,13 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.fixtures.Eventually;
-import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.SqlClient;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,33 +86,16 @@ class RemediesIT {
         "one",
         controlDatabase.server().address(),
         cluster.nodes().stream().collect(Collectors.toMap(LabNode::name, LabNode::address)),
-        new Credentials("newcomer", "n", "postgres"),
-        Optional.empty(),
-        Optional.empty());
+        new Credentials("newcomer", "n", "postgres"));
   }
 
   private static String awaitRemedySql(LabInstance labInstance, String checkName) {
-    Eventually.holds(
-        checkName, FaultLab.TIMEOUT, () -> lookUpFinding(labInstance, checkName).isPresent());
-    return Objects.requireNonNull(lookUpFinding(labInstance, checkName).orElseThrow().statement());
+    Eventually.holds(checkName, FaultLab.TIMEOUT, () -> labInstance.finding(checkName).isPresent());
+    return Objects.requireNonNull(labInstance.finding(checkName).orElseThrow().statement());
   }
 
   private static void awaitFindingCleared(LabInstance labInstance, String checkName) {
     Eventually.holds(
-        "no more " + checkName,
-        FaultLab.TIMEOUT,
-        () -> lookUpFinding(labInstance, checkName).isEmpty());
-  }
-
-  private static Optional<Finding> lookUpFinding(LabInstance labInstance, String checkName) {
-    try {
-      return labInstance.readinessService().now(new ClusterId(NodeFixtures.id(CLUSTER))).stream()
-          .flatMap(readiness -> readiness.findings().stream())
-          .filter(finding -> finding.check().equals(checkName))
-          .findFirst();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError(interrupted);
-    }
+        "no more " + checkName, FaultLab.TIMEOUT, () -> labInstance.finding(checkName).isEmpty());
   }
 }

@@ -3,7 +3,6 @@ package org.failoverdashboard.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,7 +23,6 @@ import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
 import org.failoverdashboard.failover.api.NodeVersion.PendingSetting;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabPgBouncer;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("fault")
 class RollingRestartIT extends DedicatedLab {
   private static final String CLUSTER = FaultLab.CLUSTER;
-  private static final Actor USER = Actor.person("admin");
+  private static final Actor USER = Actor.user("admin");
   private static final JobRequest RESTART_ALL = request(false, false, false);
   private static final String RESTART_COMMAND = "lab restart";
   private static final String WAIT_COMMAND = "while [ -e hold ]; do sleep 0.1; done; ";
@@ -71,6 +69,7 @@ class RollingRestartIT extends DedicatedLab {
   }
 
   @Test
+  @Tag("smoke")
   void appliesSettingsEverywhereWithoutClientErrors() throws Exception {
     LabNode originalPrimary = lab.primary();
     setEverywhere("shared_buffers = '24MB'");
@@ -126,15 +125,7 @@ class RollingRestartIT extends DedicatedLab {
     service().resume(CLUSTER, id, USER, "fixed");
     lab.await("the command runs again", () -> calls().size() == 2);
     assertThatThrownBy(() -> start(RESTART_ALL)).hasMessageContaining("Another restart");
-    assertThatThrownBy(() ->
-            lab.leader()
-                .instance()
-                .operationService()
-                .submit(
-                    new OperationService.Request(
-                        CLUSTER, Operation.Kind.SWITCHOVER, null, List.of(), "test"),
-                    USER,
-                    null))
+    assertThatThrownBy(() -> lab.leader().instance().submit(Operation.Kind.SWITCHOVER, null))
         .hasMessageContaining("rolling restart");
     service().cancel(CLUSTER, id, USER, "enough");
     Files.delete(scriptDirectory.resolve("hold"));
@@ -264,7 +255,7 @@ class RollingRestartIT extends DedicatedLab {
     try (LabPgBouncer pooler =
             new LabPgBouncer(lab.directory, lab.cluster, LabNode::replicationAddress);
         Connection client = pooler.connect()) {
-      declareRouting(Map.of("poolers", List.of(pooler.form(true))));
+      lab.declareRouting(Map.of("poolers", List.of(pooler.form(true))));
       Sql.execute(client, "drop table if exists pooled", "create table pooled ()");
       UUID id = start(request);
       int acknowledgedRows = 0;
@@ -276,15 +267,8 @@ class RollingRestartIT extends DedicatedLab {
       assertThat(storedRows).isPositive().isEqualTo(acknowledgedRows);
       return awaitEnd(id, JobState.COMPLETED);
     } finally {
-      declareRouting(Map.of());
+      lab.declareRouting(Map.of());
     }
-  }
-
-  private void declareRouting(Map<String, Object> routing) {
-    lab.controlDatabase.execute(
-        "update cluster set client_routing = ?::jsonb, version = version + 1",
-        new JsonMapper().valueToTree(routing).toString());
-    lab.refreshInventory();
   }
 
   private UUID start(JobRequest request) {

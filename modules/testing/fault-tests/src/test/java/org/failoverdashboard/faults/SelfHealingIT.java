@@ -25,16 +25,10 @@ import org.junit.jupiter.api.Timeout;
 @Tag("rejoin")
 @Tag("fault")
 class SelfHealingIT extends DedicatedLab {
-  private static final Actor USER = Actor.person("admin");
+  private static final Actor USER = Actor.user("admin");
   private static final Policy POLICY =
-      Policies.withFields(
-          Policies.withShortDelays(),
-          "synchronous_goal",
-          "node",
-          "on_no_standby",
-          "continue",
-          "wal_retention_bytes",
-          1L << 30);
+      Policies.withShortDelays(
+          "synchronous_goal", "node", "on_no_standby", "continue", "wal_retention_bytes", 1L << 30);
 
   @Override
   FaultLab.Plan plan() {

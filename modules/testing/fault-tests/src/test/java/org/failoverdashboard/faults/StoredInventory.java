@@ -4,10 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +47,12 @@ import org.jspecify.annotations.Nullable;
 final class StoredInventory extends FixedInventory {
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+  private static final String NODES_SQL =
+      """
+      select id, name, region_code, replication_host, replication_port, promotion, priority,
+             maintenance, maintenance_kind, maintenance_by, maintenance_at, maintenance_reason
+      from node where cluster_id = ? order by priority desc, name
+      """;
 
   private final LabInstanceSettings settings;
   private final DataSource database;
@@ -190,45 +194,35 @@ final class StoredInventory extends FixedInventory {
   }
 
   private List<Cluster> loadClusters() throws SQLException {
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement(
-                "select id, name, policy, term, primary_node, paused, version, patroni, client_routing,"
-                    + " cloudnativepg, quorum_revision, quorum_primary, quorum_timeline,"
-                    + " quorum_standbys, quorum_settled, quorum_applied_revision,"
-                    + " quorum_applied_standbys, quorum_applied_position from cluster");
-        ResultSet row = statement.executeQuery()) {
-      List<Cluster> loadedClusters = new ArrayList<>();
-      while (row.next()) {
-        UUID primary = row.getObject(5, UUID.class);
-        // The placeholder gives each instance its own path to a client address.
-        String declared = row.getString("client_routing");
-        routing.put(
-            new ClusterId(row.getObject(1, UUID.class)),
-            DeclaredRouting.fromJson(
-                declared == null ? null : declared.replace("{instance}", settings.name())));
-        cloudNativePg.put(
-            new ClusterId(row.getObject(1, UUID.class)),
-            Objects.requireNonNullElse(row.getString("cloudnativepg"), ""));
-        String apiUrl = row.getString(8);
-        if (apiUrl != null) {
-          patroni.put(
-              new ClusterId(row.getObject(1, UUID.class)), PatroniApi.parse(apiUrl).orElseThrow());
-        }
-        loadedClusters.add(
-            new Cluster(
-                    new ClusterId(row.getObject(1, UUID.class)),
-                    row.getString(2),
-                    parsePolicy(row.getString(3)),
-                    loadNodes(connection, row.getObject(1, UUID.class)),
-                    row.getLong(4),
-                    primary == null ? null : new NodeId(primary),
-                    row.getBoolean(6),
-                    row.getLong(7))
-                .withLatest(readQuorum(row)));
-      }
-      return loadedClusters;
+    try (Connection connection = database.getConnection()) {
+      return Sql.list(connection, "select * from cluster", row -> readCluster(connection, row));
     }
+  }
+
+  private Cluster readCluster(Connection connection, ResultSet row) throws SQLException {
+    ClusterId id = new ClusterId(row.getObject("id", UUID.class));
+    UUID primary = row.getObject("primary_node", UUID.class);
+    // The placeholder gives each instance its own path to a client address.
+    String declared = row.getString("client_routing");
+    routing.put(
+        id,
+        DeclaredRouting.fromJson(
+            declared == null ? null : declared.replace("{instance}", settings.name())));
+    cloudNativePg.put(id, Objects.requireNonNullElse(row.getString("cloudnativepg"), ""));
+    String apiUrl = row.getString("patroni");
+    if (apiUrl != null) {
+      patroni.put(id, PatroniApi.parse(apiUrl).orElseThrow());
+    }
+    return new Cluster(
+            id,
+            row.getString("name"),
+            parsePolicy(row.getString("policy")),
+            Sql.list(connection, NODES_SQL, this::readNode, id.value()),
+            row.getLong("term"),
+            primary == null ? null : new NodeId(primary),
+            row.getBoolean("paused"),
+            row.getLong("version"))
+        .withLatest(readQuorum(row));
   }
 
   private static SynchronousQuorum readQuorum(ResultSet row) throws SQLException {
@@ -247,30 +241,11 @@ final class StoredInventory extends FixedInventory {
                 applied, new Lsn(row.getLong("quorum_applied_position"))));
   }
 
-  private List<Node> loadNodes(Connection connection, UUID cluster) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            """
-            select id, name, region_code, replication_host, replication_port, promotion, priority,
-                   maintenance, maintenance_kind, maintenance_by, maintenance_at, maintenance_reason
-            from node where cluster_id = ? order by priority desc, name
-            """)) {
-      statement.setObject(1, cluster);
-      List<Node> nodes = new ArrayList<>();
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          nodes.add(readNode(row));
-        }
-      }
-      return nodes;
-    }
-  }
-
   private Node readNode(ResultSet row) throws SQLException {
     String name = row.getString(2);
     HostPort configuredAddress = settings.nodes().get(name);
     if (configuredAddress == null) {
-      throw new SQLException("the observer has no way to " + name);
+      throw new SQLException("the instance has no address for " + name);
     }
     return new Node(
         new NodeId(row.getObject(1, UUID.class)),

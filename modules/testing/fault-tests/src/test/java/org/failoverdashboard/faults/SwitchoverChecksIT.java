@@ -9,9 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.Predicate;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.MutedReload;
@@ -19,7 +17,6 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.PostgresInstallations;
@@ -33,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("switchover")
 @Tag("fault")
 class SwitchoverChecksIT {
-  private static final Actor ADMIN = Actor.person("admin");
 
   @TempDir private Path directory;
 
@@ -49,7 +45,7 @@ class SwitchoverChecksIT {
     try (FaultLab lab = start()) {
       LabNode primary = lab.primary();
       lab.execute(primary, "create unlogged table baskets (id int)");
-      assertThat(instance(lab).operationService().dryRun(switchoverRequest(), ADMIN).outcome())
+      assertThat(lab.firstInstance().dryRun(Operation.Kind.SWITCHOVER).outcome())
           .isEqualTo(DecisionOutcome.SWITCH_OVER);
       lab.execute(primary, "insert into baskets values (1)");
 
@@ -137,27 +133,15 @@ class SwitchoverChecksIT {
 
   private static void awaitReadiness(FaultLab lab, Predicate<Readiness> condition)
       throws InterruptedException {
-    ClusterId cluster = instance(lab).cluster(FaultLab.CLUSTER).id();
-    ReadinessService service = instance(lab).readinessService();
+    ClusterId cluster = lab.firstInstance().cluster(FaultLab.CLUSTER).id();
+    ReadinessService service = lab.firstInstance().readinessService();
     Eventually.holds(
         () -> "other findings than " + service.latest(cluster),
         Duration.ofSeconds(30),
         () -> service.now(cluster).filter(condition).isPresent());
   }
 
-  private static OperationService.Request switchoverRequest(String... overrides) {
-    return new OperationService.Request(
-        FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, null, List.of(overrides), "test");
-  }
-
   private static Operation switchOver(FaultLab lab, String... overrides) {
-    OperationService operations = instance(lab).operationService();
-    UUID id = operations.submit(switchoverRequest(overrides), ADMIN, null);
-    lab.await("the operation ends", () -> operations.operation(id).orElseThrow().endedAt() != null);
-    return operations.operation(id).orElseThrow();
-  }
-
-  private static LabInstance instance(FaultLab lab) {
-    return lab.instances().getFirst().instance();
+    return lab.awaitEnd(lab.firstInstance().submit(Operation.Kind.SWITCHOVER, null, overrides));
   }
 }

@@ -11,34 +11,37 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.embedded.Signal;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.StalledDisk;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Scenarios 14 and 15: a primary that lives and cannot be used, or cannot write. */
-@InFaultLab
+@Timeout(240)
 @Tag("failover")
 @Tag("fault")
-class TroubledPrimaryIT {
+class TroubledPrimaryIT extends DedicatedLab {
   private static final String TERMINATE_INSTANCE_SESSIONS_SQL =
       "select pg_terminate_backend(pid) from pg_stat_activity"
           + " where application_name = 'failover-dashboard'";
 
   @Test
   @Tag("core")
-  void scenario14_noFailoverWhenConnectionsAreExhausted(FaultLab lab) throws SQLException {
+  void scenario14_noFailoverWhenConnectionsAreExhausted() throws SQLException {
     LabNode primary = lab.primary();
     List<Connection> connections = new ArrayList<>();
     try {
       connections.add(primary.server().connect("postgres"));
-      lab.await(
-          "every observer is turned away",
+      Eventually.holds(
+          "every instance is refused a connection",
           () -> {
             exhaustConnections(primary, connections);
-            terminateInstanceSessions(connections.getFirst());
+            Sql.execute(connections.getFirst(), TERMINATE_INSTANCE_SESSIONS_SQL);
             exhaustConnections(primary, connections);
             return areAllInstancesRejected(lab, "no free connection slots");
           });
@@ -61,23 +64,15 @@ class TroubledPrimaryIT {
     }
   }
 
-  private static void terminateInstanceSessions(Connection session) {
-    try (var statement = session.createStatement()) {
-      statement.execute(TERMINATE_INSTANCE_SESSIONS_SQL);
-    } catch (SQLException failure) {
-      throw new IllegalStateException(failure);
-    }
-  }
-
   @Test
-  void scenario14_noFailoverWhenPasswordIsRejected(FaultLab lab) {
+  void scenario14_noFailoverWhenPasswordIsRejected() {
     LabNode primary = lab.primary();
     try {
       lab.execute(
           primary, "alter role failover password 'another'", TERMINATE_INSTANCE_SESSIONS_SQL);
 
       lab.await(
-          "every observer is rejected",
+          "every instance is rejected",
           () -> areAllInstancesRejected(lab, "rejects the monitoring role's login"));
       lab.assertNoFailoverFor(Duration.ofSeconds(2));
     } finally {
@@ -88,7 +83,7 @@ class TroubledPrimaryIT {
   }
 
   @Test
-  void scenario14_noFailoverDuringCrashRecovery(FaultLab lab) {
+  void scenario14_noFailoverDuringCrashRecovery() {
     LabNode primary = lab.primary();
     // Enough WAL for its recovery to be caught in the act.
     lab.execute(
@@ -99,7 +94,7 @@ class TroubledPrimaryIT {
 
     ProcessHandle recoveryProcess = forceCrashRecovery(lab, primary);
 
-    lab.await("every observer is rejected", () -> areAllInstancesRejected(lab, "crash recovery"));
+    lab.await("every instance is rejected", () -> areAllInstancesRejected(lab, "crash recovery"));
     lab.assertNoFailoverFor(Duration.ofSeconds(3));
     Signal.CONT.sendTo(recoveryProcess);
     lab.awaitWrite();
@@ -148,16 +143,11 @@ class TroubledPrimaryIT {
   }
 
   @Test
-  void scenario15_onlyReportsStalledDiskUnderAlertPolicy(FaultLab lab) {
+  void scenario15_onlyReportsStalledDiskUnderAlertPolicy() {
     LabNode primary = lab.primary();
-    lab.policy(Policies.withFields(Policies.withShortDelays(), "on_writes_stalled", "alert"));
+    lab.policy(Policies.withShortDelays("on_writes_stalled", "alert"));
     try (StalledDisk _ = StalledDisk.under(primary, lab.time)) {
-      lab.await(
-          "every observer says so",
-          () ->
-              lab.instances().stream()
-                  .allMatch(inProcessInstance ->
-                      inProcessInstance.diagnosisKind() == Kind.WRITES_STALLED));
+      lab.awaitDiagnosis(Kind.WRITES_STALLED);
       lab.assertNoFailoverFor(Duration.ofSeconds(3));
       assertThat(lab.emittedEvents("cluster.writes_stalled")).isNotEmpty();
     }
@@ -166,9 +156,9 @@ class TroubledPrimaryIT {
   }
 
   @Test
-  void scenario15_failsOverStalledDiskWithoutLossWhenPolicyAllows(FaultLab lab) {
+  void scenario15_failsOverStalledDiskWithoutLossWhenPolicyAllows() {
     LabNode oldPrimary = lab.primary();
-    lab.policy(Policies.withFields(Policies.withShortDelays(), "on_writes_stalled", "fail_over"));
+    lab.policy(Policies.withShortDelays("on_writes_stalled", "fail_over"));
     try (StalledDisk _ = StalledDisk.under(oldPrimary, lab.time)) {
       LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
       lab.awaitWrite();
@@ -180,8 +170,7 @@ class TroubledPrimaryIT {
   /** PostgreSQL ends when it cannot write WAL; every write fails as on a full disk. */
   @Test
   @Tag("core")
-  void scenario15_failsOverWithoutLossWhenWalWritesFail(FaultLab lab)
-      throws IOException, InterruptedException {
+  void scenario15_failsOverWithoutLossWhenWalWritesFail() throws IOException, InterruptedException {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
     ProcessHandle postmaster =

@@ -6,12 +6,10 @@ import static org.failoverdashboard.faults.FaultLab.CLUSTER;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -61,12 +59,10 @@ class TwoInstallationsIT {
             .takeoverService()
             .takeOver(
                 secondInstallation.instance().cluster(CLUSTER),
-                Actor.person("admin"),
+                Actor.user("admin"),
                 "the other one is retired");
         lab.await("the other one only watches", () -> isMonitorOnly(lab.instances().getFirst()));
-        lab.await(
-            "the copy has looked anew",
-            () -> secondInstallation.instance().readinessService().latest(CLUSTER_ID).isPresent());
+        lab.await("the copy has looked anew", () -> readiness(secondInstallation).isPresent());
         assertThat(isMonitorOnly(secondInstallation))
             .as("it waits until that has noticed")
             .isTrue();
@@ -121,8 +117,7 @@ class TwoInstallationsIT {
         lab.addInstance("returned");
         InProcessInstance returned = lab.instances().getLast();
         lab.await("the old installation only monitors", () -> isMonitorOnly(returned));
-        assertThat(
-                returned.instance().readinessService().latest(CLUSTER_ID).orElseThrow().findings())
+        assertThat(readiness(returned).orElseThrow().findings())
             .anyMatch(it -> it.consequence().contains("failover group recover"));
         assertThat(isMonitorOnly(successor)).isFalse();
 
@@ -139,30 +134,19 @@ class TwoInstallationsIT {
   /** Neither acts by itself, as every cluster begins that is added. */
   @Test
   void onlyInstallationThatReceivedSwitchoverExecutesIt() throws SQLException {
-    Policy manualPolicy =
-        Policies.withFields(Policies.withShortDelays(), "automatic_failover", false);
+    Policy manualPolicy = Policies.withShortDelays("automatic_failover", false);
     try (FaultLab lab = FaultLab.plan().instances("one").policy(manualPolicy).start(directory);
         LabControlDatabase controlDatabase = new LabControlDatabase(directory.resolve("copy"))) {
       controlDatabase.declareCluster(CLUSTER, lab.cluster.nodes(), manualPolicy);
       try (InProcessInstance secondInstallation = startSecondInstallation(lab, controlDatabase)) {
-        lab.await(
-            "the copy has looked",
-            () -> secondInstallation.instance().readinessService().latest(CLUSTER_ID).isPresent());
+        lab.await("the copy has looked", () -> readiness(secondInstallation).isPresent());
         lab.await("the copy leads its own", () -> controlDatabase.leader().equals("copy"));
-        assertThat(isMonitorOnly(secondInstallation)).as("nobody holds it").isFalse();
+        assertThat(isMonitorOnly(secondInstallation)).as("no other installation owns it").isFalse();
         LabNode oldPrimary = lab.primary();
 
         try (FailoverBreakpoint promotionBreakpoint =
             new FailoverBreakpoint(lab.controlDatabase, "one", FailoverBreakpoint.Moment.PROMOTE)) {
-          lab.instances()
-              .getFirst()
-              .instance()
-              .operationService()
-              .submit(
-                  new Request(
-                      CLUSTER, Operation.Kind.SWITCHOVER, null, List.of(), "its host is serviced"),
-                  Actor.person("admin"),
-                  null);
+          lab.firstInstance().submit(Operation.Kind.SWITCHOVER, null);
           lab.await("it has no writers", promotionBreakpoint::isReached);
           // A record that takes longer gives the primary its writers back.
           lab.sleep(Duration.ofSeconds(1));
@@ -189,7 +173,7 @@ class TwoInstallationsIT {
             .asynchronous()
             .nodes("eu", "us")
             .instances("one")
-            .policy(Policies.withFields(Policies.withShortDelays(), "max_loss_bytes", 16_000_000))
+            .policy(Policies.withShortDelays("max_loss_bytes", 16_000_000))
             .start(directory)) {
       LabNode oldPrimary = lab.primary();
       oldPrimary.server().killHost();
@@ -210,9 +194,7 @@ class TwoInstallationsIT {
       lab.await("the term is known again", () -> lab.term() >= term);
       lab.assertPrimary(newPrimary);
       lab.setClusterPaused(false);
-      lab.await(
-          "the old primary is fenced",
-          () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+      lab.awaitEvent("cluster.stray_primary_fenced");
       assertThat(FaultLab.queryText(newPrimary, "show default_transaction_read_only"))
           .isEqualTo("off");
     }
@@ -227,23 +209,16 @@ class TwoInstallationsIT {
     InstanceNetwork network = new InstanceNetwork(lab.cluster, controlDatabase, lab.time);
     return new InProcessInstance(
         new LabInstanceSettings(
-            "copy",
-            network.controlAddress(),
-            network.addresses(),
-            lab.cluster.observer(),
-            Optional.empty(),
-            Optional.empty()),
-        network,
-        CLUSTER);
+            "copy", network.controlAddress(), network.addresses(), lab.cluster.observer()),
+        network);
   }
 
   private static boolean isMonitorOnly(InProcessInstance inProcessInstance) {
-    return inProcessInstance
-        .instance()
-        .readinessService()
-        .latest(CLUSTER_ID)
-        .filter(Readiness::watchedOnly)
-        .isPresent();
+    return readiness(inProcessInstance).filter(Readiness::watchedOnly).isPresent();
+  }
+
+  private static Optional<Readiness> readiness(InProcessInstance inProcessInstance) {
+    return inProcessInstance.instance().readinessService().latest(CLUSTER_ID);
   }
 
   /** The primary dies, and whoever that control database belongs to replaces it. */

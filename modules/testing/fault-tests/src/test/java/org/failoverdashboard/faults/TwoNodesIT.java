@@ -36,11 +36,10 @@ class TwoNodesIT {
 
       lab.await("the old primary streams", () -> oldPrimary.streamsFrom(newPrimary));
       lab.awaitWrite();
-      lab.await(
-          "the incident ends", () -> !lab.emittedEvents("incident.streaming_again").isEmpty());
+      lab.awaitEvent("incident.streaming_again");
       // The standby can stream before the rejoin command has ended.
-      lab.await("the rejoin is reported", () -> !lab.emittedEvents("incident.rejoined").isEmpty());
-      lab.await("writes are reported", () -> !lab.emittedEvents("incident.writable").isEmpty());
+      lab.awaitEvent("incident.rejoined");
+      lab.awaitEvent("incident.writable");
       assertThat(lab.emittedEvents("incident.rejoined")).hasSize(1);
       assertThat(lab.emittedEvents("incident.writable")).hasSize(1);
       lab.restoreAndVerify();

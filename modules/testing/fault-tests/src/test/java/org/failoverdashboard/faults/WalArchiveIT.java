@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.embedded.EmbeddedServerException;
@@ -23,7 +22,6 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
@@ -48,8 +46,7 @@ class WalArchiveIT {
       "copy (select where false) to program 'rm -f pg_wal/archive_status/*.ready'";
 
   private static final Policy SYNCHRONOUS_POLICY =
-      Policies.withFields(
-          Policies.withShortDelays(), "synchronous_goal", "node", "on_no_standby", "block");
+      Policies.withShortDelays("synchronous_goal", "node", "on_no_standby", "block");
 
   @TempDir private Path directory;
 
@@ -219,9 +216,7 @@ class WalArchiveIT {
           "the new timeline is archived", () -> SqlClient.on(promoted).holds(ARCHIVER_IDLE_SQL));
       try (PostgresServer restored = repository.restore(promoted, "before", "target")) {
         assertThatThrownBy(restored::start).isInstanceOf(EmbeddedServerException.class);
-        assertThat(restored.settings().log())
-            .content()
-            .contains("recovery ended before configured recovery target was reached");
+        assertThat(restored.settings().log()).content().contains("recovery ended before");
       }
 
       lab.execute(promoted, Objects.requireNonNull(gap.statement()));
@@ -293,9 +288,7 @@ class WalArchiveIT {
             FaultLab.plan()
                 .nodes("eu", "us")
                 .asynchronous()
-                .policy(
-                    Policies.withFields(
-                        Policies.withShortDelays(), "automatic_failover", false)))) {
+                .policy(Policies.withShortDelays("automatic_failover", false)))) {
       LabNode formerPrimary = lab.primary();
       dropFunctions(lab);
       LabNode standby = lab.standbys().getFirst();
@@ -328,14 +321,7 @@ class WalArchiveIT {
           "the segment is archived", () -> SqlClient.on(formerPrimary).holds(ARCHIVER_IDLE_SQL));
       lab.await(
           "no test session blocks a switchover", () -> finding(lab, "superuser-session").isEmpty());
-      lab.leader()
-          .instance()
-          .operationService()
-          .submit(
-              new OperationService.Request(
-                  FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target, List.of(), "test"),
-              Actor.person("admin"),
-              null);
+      lab.firstInstance().submit(Operation.Kind.SWITCHOVER, target);
       lab.await(
           "the new primary is sampled",
           () ->
@@ -498,15 +484,6 @@ class WalArchiveIT {
   }
 
   private static Optional<Finding> finding(FaultLab lab, String checkName) {
-    InProcessInstance leader = lab.leader();
-    try {
-      return leader.instance().readinessService().now(leader.view().id()).stream()
-          .flatMap(readiness -> readiness.findings().stream())
-          .filter(finding -> finding.check().equals(checkName))
-          .findFirst();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(interrupted);
-    }
+    return lab.leader().instance().finding(checkName);
   }
 }

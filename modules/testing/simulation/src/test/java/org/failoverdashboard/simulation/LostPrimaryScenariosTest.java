@@ -76,8 +76,7 @@ final class LostPrimaryScenariosTest {
       stage.simulationRun.stubbornClient("orders-1", "orders-1");
       stage.injectFault(1, "cut off:", () -> stage.simulationRun.isolate("orders-1", otherHosts));
       stage.run(10);
-      assertThat(stage.primary()).isEqualTo("orders-1");
-      assertThat(stage.term()).isEqualTo(1);
+      stage.assertNoFailover();
       assertThat(stage.blockedBy()).isNotEmpty();
     }
   }
@@ -108,7 +107,7 @@ final class LostPrimaryScenariosTest {
       stage.run(20);
       assertThat(stage.primary()).isNotIn("orders-1", "orders-2");
       assertThat(stage.term()).isEqualTo(2);
-      assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
+      assertThat(stage.isWritable()).isTrue();
     }
   }
 
@@ -139,7 +138,7 @@ final class LostPrimaryScenariosTest {
       stage.run(40);
       assertThat(stage.primary()).isNotIn("orders-1", "orders-2");
       assertThat(stage.term()).isEqualTo(2);
-      assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
+      assertThat(stage.isWritable()).isTrue();
     }
   }
 
@@ -165,7 +164,7 @@ final class LostPrimaryScenariosTest {
       promoted.start(RECOVERY_TIME);
       stage.run(20);
       assertThat(promoted.takesWrites()).isFalse();
-      assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
+      assertThat(stage.isWritable()).isTrue();
 
       stage.simulationRun.withRejoin();
       stage.run(90); // it is tried ever more seldom

@@ -48,7 +48,9 @@ final class LostRegionTest {
           fleet.stage.simulationRun.control().phase(SimulatedControlDatabase.Phase.DOWN);
           fleet.failRegions(fleet.homeRegion);
           fleet.stage.run(8);
-          assertThat(fleet.hasNoFailover()).as("nobody is promoted without records").isTrue();
+          assertThat(fleet.hasNoFailover())
+              .as("no node is promoted without the control database")
+              .isTrue();
           fleet.stage.simulationRun.control().phase(SimulatedControlDatabase.Phase.UP);
         }),
 
@@ -87,7 +89,7 @@ final class LostRegionTest {
         true,
         fleet ->
             fleet.stage.simulationRun.fault(
-                "no observer reaches " + fleet.homeRegion,
+                "no instance reaches " + fleet.homeRegion,
                 () ->
                     fleet
                         .servers(fleet.homeRegion)
@@ -166,7 +168,8 @@ final class LostRegionTest {
 
   @Test
   void isolatedInstanceFailsOverWithoutCircuitBreaker() {
-    try (Fleet fleet = new Fleet(SMALL_FLEET_SIZE, "eu", DisabledSafeguard.STORM_IGNORED)) {
+    try (Fleet fleet =
+        new Fleet(SMALL_FLEET_SIZE, "eu", DisabledSafeguard.CIRCUIT_BREAKER_IGNORED)) {
       Trouble.ALONE.scenario.accept(fleet);
       fleet.stage.run(12);
       assertThat(fleet.hasNoFailover()).isFalse();

@@ -38,7 +38,7 @@ final class MissingGuardsTest {
                   stage.run(3);
                   stage.injectFault(
                       1,
-                      "cut from the observers:",
+                      "isolated from the instances:",
                       () -> stage.simulationRun.isolate("orders-1", stage.instanceNames()));
                 }))
         .isEqualTo("evidence");
@@ -117,16 +117,16 @@ final class MissingGuardsTest {
             violatedInvariant(
                 SYNCHRONOUS,
                 1,
-                DisabledSafeguard.CUT_SKIPPED,
+                DisabledSafeguard.DETACH_SKIPPED,
                 stage -> {
                   stage.simulationRun.stubbornClient("orders-1", "orders-1");
                   stage.simulationRun.onPromotion(server -> stage.server(1).thaw());
                   stage
                       .simulationRun
                       .network()
-                      .delay("observer-1", "orders-3", Duration.ofMillis(100));
+                      .delay("instance-1", "orders-3", Duration.ofMillis(100));
                   stage.injectFault(1, "hangs:", stage.server(1)::hang);
-                  stage.simulationRun.cut("orders-1", "observer-1", true);
+                  stage.simulationRun.cut("orders-1", "instance-1", true);
                 }))
         .isIn("durable", "one-primary");
   }
@@ -144,7 +144,7 @@ final class MissingGuardsTest {
                 DisabledSafeguard.SUSPICION_IS_PROOF,
                 stage -> {
                   stage.simulationRun.onPromotion(
-                      server -> stage.simulationRun.cut(server.name(), "observer-1", true));
+                      server -> stage.simulationRun.cut(server.name(), "instance-1", true));
                   killPrimary(stage);
                 }))
         .isEqualTo("one-promotion");
@@ -347,7 +347,8 @@ final class MissingGuardsTest {
   /** Row 16. */
   @Test
   void failsOverUnreachableFleetWithoutCircuitBreaker() {
-    assertSafeguardMatters(DisabledSafeguard.STORM_IGNORED, stage -> stage.powerOffPrimaries(3));
+    assertSafeguardMatters(
+        DisabledSafeguard.CIRCUIT_BREAKER_IGNORED, stage -> stage.powerOffPrimaries(3));
   }
 
   /** Row 17. */

@@ -18,12 +18,11 @@ final class NetworkScenariosTest {
     try (Stage stage = Stage.create(ANY_1, 3, policy(2, 0))) {
       stage.injectFault(
           1,
-          "cut from the observers:",
+          "isolated from the instances:",
           () -> stage.simulationRun.isolate("orders-1", stage.instanceNames()));
       stage.run(20);
       assertThat(stage.diagnosis()).isEqualTo("PRIMARY_UNREACHABLE");
-      assertThat(stage.primary()).isEqualTo("orders-1");
-      assertThat(stage.term()).isEqualTo(1);
+      stage.assertNoFailover();
     }
   }
 
@@ -35,8 +34,7 @@ final class NetworkScenariosTest {
           1, "cut from " + leader + ":", () -> stage.simulationRun.cut("orders-1", leader, true));
       STANDBYS.forEach(standby -> stage.simulationRun.cut(standby, leader, true));
       stage.run(20);
-      assertThat(stage.primary()).isEqualTo("orders-1");
-      assertThat(stage.term()).isEqualTo(1);
+      stage.assertNoFailover();
     }
   }
 
@@ -47,8 +45,7 @@ final class NetworkScenariosTest {
       stage.injectFault(
           1, "cut from standbys:", () -> stage.simulationRun.isolate("orders-1", STANDBYS));
       stage.run(90);
-      assertThat(stage.primary()).isEqualTo("orders-1");
-      assertThat(stage.term()).isEqualTo(1);
+      stage.assertNoFailover();
     }
   }
 

@@ -55,9 +55,7 @@ final class ObserverScenariosTest {
         Stage.runAtCall(leader, callCount, () -> fault.accept(stage, leader));
         stage.run(40);
         assertThat(stage.term()).as("after %d calls", callCount).isEqualTo(2);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as("call %d", callCount)
-            .isTrue();
+        assertThat(stage.isWritable()).as("call %d", callCount).isTrue();
         primaries.add(stage.primary());
       }
     }
@@ -88,7 +86,7 @@ final class ObserverScenariosTest {
       Stage.runAtCall(leader, callCount, () -> leader.process().pause(Duration.ofSeconds(30)));
       stage.run(90);
       assertThat(stage.term()).isEqualTo(2);
-      assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
+      assertThat(stage.isWritable()).isTrue();
     }
   }
 

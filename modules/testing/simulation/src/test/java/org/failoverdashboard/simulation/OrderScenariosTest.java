@@ -86,9 +86,7 @@ final class OrderScenariosTest {
         Stage.runAtCall(leader, callCount, leader::crash);
         stage.run(60);
         String description = "died before call " + callCount;
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as(description)
-            .isTrue();
+        assertThat(stage.isWritable()).as(description).isTrue();
         assertThat(stage.primary()).as(description).isIn("orders-1", "orders-2");
         completedCount += stage.primary().equals("orders-2") ? 1 : 0;
         rollbackCount += stage.countEvents("incident.restored") > 0 ? 1 : 0;
@@ -118,9 +116,7 @@ final class OrderScenariosTest {
             .anyMatch(node -> stage.simulationRun.server(node).takesWrites());
         stage.simulationRun.heal(leader, SimulatedControlDatabase.HOST);
         stage.run(60);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as(description)
-            .isTrue();
+        assertThat(stage.isWritable()).as(description).isTrue();
         rollbackCount += stage.countEvents("incident.restored") > 0 ? 1 : 0;
       }
     }
@@ -150,9 +146,7 @@ final class OrderScenariosTest {
         }
         stage.simulationRun.control().phase(Phase.UP);
         stage.run(60);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as("call %d", callCount)
-            .isTrue();
+        assertThat(stage.isWritable()).as("call %d", callCount).isTrue();
       }
     }
     assertThat(blockedAtCalls).isEmpty();
@@ -182,9 +176,7 @@ final class OrderScenariosTest {
             .instanceNames()
             .forEach(host -> stage.simulationRun.heal(host, SimulatedControlDatabase.HOST));
         stage.run(60);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as("call %d", callCount)
-            .isTrue();
+        assertThat(stage.isWritable()).as("call %d", callCount).isTrue();
       }
     }
   }
@@ -229,7 +221,7 @@ final class OrderScenariosTest {
       stage.simulationRun.switchOver(stage.spec, "orders-2");
       Stage.runAtCall(leader, callCount, () -> leader.process().pause(Duration.ofSeconds(30)));
       stage.run(90);
-      assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
+      assertThat(stage.isWritable()).isTrue();
     }
   }
 
@@ -242,9 +234,7 @@ final class OrderScenariosTest {
         stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.runAtCall(stage.leader(), callCount, () -> stage.killAndRestart(1, 5));
         stage.run(60);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as("call %d", callCount)
-            .isTrue();
+        assertThat(stage.isWritable()).as("call %d", callCount).isTrue();
       }
     }
   }
@@ -258,9 +248,7 @@ final class OrderScenariosTest {
         stage.simulationRun.switchOver(stage.spec, "orders-2");
         Stage.runAtCall(stage.leader(), callCount, () -> stage.server(1).kill());
         stage.run(90);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as("call %d", callCount)
-            .isTrue();
+        assertThat(stage.isWritable()).as("call %d", callCount).isTrue();
       }
     }
   }
@@ -293,7 +281,7 @@ final class OrderScenariosTest {
       stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.simulationRun.failOver(stage.spec, "orders-2", Set.of());
       stage.run(25);
-      assertThat(stage.term()).as("no witness is left, and nothing was lifted").isEqualTo(1);
+      assertThat(stage.term()).as("no witness is left, and no guard was overridden").isEqualTo(1);
 
       stage.simulationRun.failOver(
           stage.spec,
@@ -321,14 +309,14 @@ final class OrderScenariosTest {
       stage.simulationRun.failOver(
           stage.spec, null, Set.of("competing-histories", "loss-not-allowed"));
       stage.run(5);
-      assertThat(stage.term()).as("nobody was named").isEqualTo(1);
+      assertThat(stage.term()).as("no target was named").isEqualTo(1);
 
       stage.simulationRun.failOver(
           stage.spec, target, Set.of("competing-histories", "loss-not-allowed"));
       stage.run(50);
       assertThat(stage.primary()).isEqualTo(target);
       assertThat(stage.term()).isEqualTo(2);
-      assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
+      assertThat(stage.isWritable()).isTrue();
     }
   }
 

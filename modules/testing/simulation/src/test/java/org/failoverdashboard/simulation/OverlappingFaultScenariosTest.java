@@ -86,7 +86,7 @@ final class OverlappingFaultScenariosTest {
       stage.injectFault(2, "killed:", stage.server(2)::kill);
       stage.runUntil(
           "the detach is recorded",
-          () -> stage.simulationRun.hasIntent(FailoverStep.CUT, "orders-1"));
+          () -> stage.simulationRun.hasIntent(FailoverStep.DETACH, "orders-1"));
       // The hung standby delays the promotion, and the primary returns in the meantime.
       stage.injectFault(5, "hangs:", stage.server(5)::hang);
       stage.server(2).start(Duration.ofMillis(100));
@@ -165,8 +165,7 @@ final class OverlappingFaultScenariosTest {
 
       stage.run(10);
       assertThat(observed(stage, 3).acceptsWrites()).isTrue();
-      assertThat(stage.primary()).isEqualTo("orders-1");
-      assertThat(stage.term()).isEqualTo(1);
+      stage.assertNoFailover();
       assertThat(stage.blockedBy()).isNotEmpty();
     }
   }
@@ -221,7 +220,7 @@ final class OverlappingFaultScenariosTest {
       stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.runUntil(
           "the detach is recorded",
-          () -> stage.simulationRun.hasIntent(FailoverStep.CUT, "orders-5"));
+          () -> stage.simulationRun.hasIntent(FailoverStep.DETACH, "orders-5"));
       stage.injectFault(5, "killed:", stage.server(5)::kill);
       stage.run(20);
       assertThat(stage.simulationRun.hasIntent(FailoverStep.REPOINT, "orders-5")).isTrue();

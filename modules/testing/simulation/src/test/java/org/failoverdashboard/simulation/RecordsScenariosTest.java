@@ -25,8 +25,7 @@ final class RecordsScenariosTest {
       stage.run(10);
       stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
-      assertThat(stage.primary()).isEqualTo("orders-1");
-      assertThat(stage.term()).isEqualTo(1);
+      stage.assertNoFailover();
       assertThat(stage.diagnosis()).isEqualTo("PRIMARY_DEAD");
       stage.simulationRun.control().phase(Phase.UP);
       stage.run(10);
@@ -71,9 +70,7 @@ final class RecordsScenariosTest {
                   .afterNanos(50_000_000, stage.simulationRun::controlDatabaseForgets);
             });
         stage.run(60);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as("call %d", callCount)
-            .isTrue();
+        assertThat(stage.isWritable()).as("call %d", callCount).isTrue();
       }
     }
   }

@@ -5,7 +5,6 @@ import static org.failoverdashboard.simulation.Stage.ANY_1;
 import static org.failoverdashboard.simulation.Stage.ASYNCHRONOUS;
 import static org.failoverdashboard.simulation.Stage.policy;
 
-import java.time.Duration;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
@@ -27,8 +26,7 @@ final class RefusalScenariosTest {
       stage.run(70);
       stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
-      assertThat(stage.primary()).isEqualTo("orders-1");
-      assertThat(stage.term()).isEqualTo(1);
+      stage.assertNoFailover();
     }
   }
 
@@ -37,8 +35,7 @@ final class RefusalScenariosTest {
     try (Stage stage = Stage.create(ASYNCHRONOUS, 1)) {
       stage.simulationRun.promoteByHand("orders-2");
       stage.run(10);
-      assertThat(stage.primary()).isEqualTo("orders-1");
-      assertThat(stage.term()).isEqualTo(1);
+      stage.assertNoFailover();
       assertThat(stage.blockedBy()).contains("competing-primaries");
       assertThat(stage.server(1).takesWrites()).isTrue();
       assertThat(stage.server(2).takesWrites()).isTrue();
@@ -56,8 +53,7 @@ final class RefusalScenariosTest {
       stage.run(6);
       stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
-      assertThat(stage.primary()).isEqualTo("orders-1");
-      assertThat(stage.term()).isEqualTo(1);
+      stage.assertNoFailover();
       assertThat(stage.blockedBy()).contains("competing-histories");
     }
   }
@@ -78,13 +74,7 @@ final class RefusalScenariosTest {
   @Test
   void scenario14KeepsPrimaryInCrashRecovery() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
-      stage.injectFault(
-          1,
-          "restarts:",
-          () -> {
-            stage.server(1).kill();
-            stage.server(1).start(Duration.ofSeconds(20));
-          });
+      stage.killAndRestart(1, 20);
       stage.run(15);
       assertThat(stage.diagnosis()).isEqualTo("PRIMARY_REJECTING");
       assertThat(stage.term()).isEqualTo(1);
@@ -96,8 +86,7 @@ final class RefusalScenariosTest {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.injectFault(1, "disk wedged:", () -> stage.server(1).wedge(true));
       stage.run(30);
-      assertThat(stage.primary()).isEqualTo("orders-1");
-      assertThat(stage.term()).isEqualTo(1);
+      stage.assertNoFailover();
     }
   }
 

@@ -1,5 +1,7 @@
 package org.failoverdashboard.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,6 +148,16 @@ final class Stage implements AutoCloseable {
   /** The name of the node that is published. */
   String primary() {
     return simulationRun.published(spec).name();
+  }
+
+  /** Whether the published primary accepts writes. */
+  boolean isWritable() {
+    return simulationRun.published(spec).takesWrites();
+  }
+
+  void assertNoFailover() {
+    assertThat(primary()).isEqualTo("orders-1");
+    assertThat(term()).isEqualTo(1);
   }
 
   long term() {

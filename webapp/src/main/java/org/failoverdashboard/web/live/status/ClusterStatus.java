@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.live.status;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -56,8 +57,8 @@ public record ClusterStatus(
    */
   public record Ready(
       boolean now,
-      boolean needsSomebody,
-      boolean watchedOnly,
+      @JsonProperty("needs_somebody") boolean needsSomebody,
+      @JsonProperty("watched_only") boolean watchedOnly,
       int findings,
       int unverified,
       boolean clientsMisrouted,

@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.live.status;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -28,15 +29,15 @@ import org.jspecify.annotations.Nullable;
  * @param handsOff paused clusters and nodes in maintenance
  */
 public record DashboardState(
-    String observer,
-    List<ObserverStatus> observers,
+    @JsonProperty("observer") String observer,
+    @JsonProperty("observers") List<ObserverStatus> observers,
     List<ClusterStatus> clusters,
     List<Region> regions,
     List<Incident> incidents,
     List<DomainEvent> events,
     List<Degraded> degraded,
     List<SimulationItem> simulations,
-    List<HandsOffItem> handsOff) {
+    @JsonProperty("hands_off") List<HandsOffItem> handsOff) {
   public DashboardState {
     observers = List.copyOf(observers);
     clusters = List.copyOf(clusters);

@@ -13,7 +13,7 @@ import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.web.access.Caller;
 
 /** REST resource that lists the Failover Dashboard instances. */
-@Path("observers")
+@Path("instances")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Live state")
 @ApplicationScoped

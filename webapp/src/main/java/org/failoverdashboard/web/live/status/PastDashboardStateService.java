@@ -12,7 +12,6 @@ import org.failoverdashboard.history.api.playback.PastFleet;
 import org.failoverdashboard.history.api.playback.PastNode;
 import org.failoverdashboard.history.api.playback.PastNode.SampledMetrics;
 import org.failoverdashboard.history.api.playback.PointInTimeService;
-import org.failoverdashboard.history.api.playback.TimeOutOfRangeException;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
@@ -36,11 +35,7 @@ public class PastDashboardStateService {
    */
   DashboardState stateAt(String asOf, VisibleClusters visibleClusters) {
     Instant timestamp = TimestampParser.read(AS_OF_FIELD, asOf);
-    try {
-      return toDashboardState(pointInTimeService.fleet(timestamp)).restrictTo(visibleClusters);
-    } catch (TimeOutOfRangeException outOfRange) {
-      throw new InvalidInputException(AS_OF_FIELD, outOfRange.reason());
-    }
+    return toDashboardState(pointInTimeService.fleet(timestamp)).restrictTo(visibleClusters);
   }
 
   /**
@@ -50,11 +45,7 @@ public class PastDashboardStateService {
    */
   Optional<ClusterStatus> clusterAt(String name, String asOf) {
     Instant timestamp = TimestampParser.read(AS_OF_FIELD, asOf);
-    try {
-      return pointInTimeService.cluster(name, timestamp).map(PastDashboardStateService::status);
-    } catch (TimeOutOfRangeException outOfRange) {
-      throw new InvalidInputException(AS_OF_FIELD, outOfRange.reason());
-    }
+    return pointInTimeService.cluster(name, timestamp).map(PastDashboardStateService::status);
   }
 
   private DashboardState toDashboardState(PastFleet fleet) {

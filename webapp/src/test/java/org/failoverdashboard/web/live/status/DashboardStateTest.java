@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.live.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Instant;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.UUID;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incident.Kind;
 import org.failoverdashboard.history.api.incidents.Incident.State;
+import org.failoverdashboard.web.Clusters;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -41,15 +43,6 @@ class DashboardStateTest {
   }
 
   private static DashboardState dashboardState(Incident... incidents) {
-    return new DashboardState(
-        "here",
-        List.of(),
-        List.of(),
-        List.of(),
-        List.of(incidents),
-        List.of(),
-        List.of(),
-        List.of(),
-        List.of());
+    return with(Clusters.emptyState(), DashboardState::incidents, List.of(incidents));
   }
 }

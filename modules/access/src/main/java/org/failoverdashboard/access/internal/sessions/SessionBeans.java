@@ -1,26 +1,23 @@
 package org.failoverdashboard.access.internal.sessions;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Typed;
 import jakarta.inject.Singleton;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
-import javax.crypto.KDF;
 import javax.crypto.SecretKey;
-import javax.crypto.spec.HKDFParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.domain.SessionIdleTimeout;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.secrets.Sha256;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
@@ -29,7 +26,7 @@ import org.failoverdashboard.common.time.Time;
 @ApplicationScoped
 class SessionBeans {
   private static final System.Logger LOG = System.getLogger(SessionBeans.class.getName());
-  private static final byte[] HKDF_LABEL = "failover-dashboard refresh tokens".getBytes(US_ASCII);
+  private static final String HKDF_LABEL = "failover-dashboard refresh tokens";
   private static final int KEY_BYTES = 32;
 
   @Produces
@@ -85,12 +82,6 @@ class SessionBeans {
 
   /** Derives a separate key (HKDF, RFC 5869), so that encryption and tokens never share one. */
   private static SecretKey deriveKey(byte[] secret) {
-    try {
-      var parameters =
-          HKDFParameterSpec.ofExtract().addIKM(secret).thenExpand(HKDF_LABEL, KEY_BYTES);
-      return KDF.getInstance("HKDF-SHA256").deriveKey("HmacSHA256", parameters);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("This Java runtime does not support HKDF-SHA256.", e);
-    }
+    return new SecretKeySpec(Sha256.deriveKey(secret, HKDF_LABEL, KEY_BYTES), "HmacSHA256");
   }
 }

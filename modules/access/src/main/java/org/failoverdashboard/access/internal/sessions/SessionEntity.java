@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 @Table(name = "person_session")
 public class SessionEntity {
   @Id private UUID id = new UUID(0, 0);
-  private String person = "";
+
+  @Column(name = "person")
+  private String user = "";
+
   private long stamp;
 
   @Column(name = "ends_at")
@@ -44,7 +47,7 @@ public class SessionEntity {
     begunAt = newSession.at();
     markUsed(newSession.at(), newSession.client());
     id = session.id();
-    person = session.person();
+    user = session.user();
     stamp = session.stamp();
     ends = session.ends();
   }
@@ -70,7 +73,7 @@ public class SessionEntity {
   }
 
   boolean belongsTo(Identity identity) {
-    return person.equals(identity.name()) && stamp == identity.stamp();
+    return user.equals(identity.name()) && stamp == identity.stamp();
   }
 
   OwnSession toOwnSession(@Nullable UUID current) {
@@ -78,6 +81,6 @@ public class SessionEntity {
   }
 
   Session toSession() {
-    return new Session(id, person, stamp, ends);
+    return new Session(id, user, stamp, ends);
   }
 }

@@ -136,11 +136,11 @@ public class SessionStore implements SessionRepository {
     Instant now = databaseTime();
     return entityManager
         .createQuery(
-            "select s from SessionEntity s where s.person = :person and s.stamp = :stamp"
+            "select s from SessionEntity s where s.user = :user and s.stamp = :stamp"
                 + " and s.endedAt is null and s.ends > :now and s.usedAt > :idle"
                 + " and (:newest = true or s.id < :before) order by s.id desc",
             SessionEntity.class)
-        .setParameter("person", identity.name())
+        .setParameter("user", identity.name())
         .setParameter("stamp", identity.stamp())
         .setParameter("now", now)
         .setParameter("idle", idle.idleCutoff(now))

@@ -129,7 +129,7 @@ public final class StoredSessionService implements SessionService {
     requireDatabase();
     List<Session> matchingSessions = repository.findByLogout(logout);
     matchingSessions.forEach(session -> end(session.id()));
-    return matchingSessions.stream().map(Session::person).distinct().toList();
+    return matchingSessions.stream().map(Session::user).distinct().toList();
   }
 
   @Override
@@ -211,14 +211,14 @@ public final class StoredSessionService implements SessionService {
         "access",
         "access.session.replayed",
         time.now(),
-        Actor.person(session.person()),
+        Actor.user(session.user()),
         null,
         "A refresh token of "
-            + session.person()
+            + session.user()
             + " was reused from "
             + address
             + ". It may have been stolen, so the session was ended",
-        Map.of("person", session.person(), "address", address));
+        Map.of("person", session.user(), "address", address));
   }
 
   @Override

@@ -29,7 +29,7 @@ final class MemoryRecords implements SessionRepository {
     }
 
     boolean belongsTo(Identity identity) {
-      return session().person().equals(identity.name()) && session().stamp() == identity.stamp();
+      return session().user().equals(identity.name()) && session().stamp() == identity.stamp();
     }
 
     OwnSession toOwnSession(@Nullable UUID current) {

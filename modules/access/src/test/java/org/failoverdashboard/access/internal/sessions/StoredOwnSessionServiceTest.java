@@ -23,7 +23,7 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.junit.jupiter.api.Test;
 
 class StoredOwnSessionServiceTest {
-  private static final Identity JANE = Identity.person("jane", List.of(), false, 7);
+  private static final Identity JANE = Identity.user("jane", List.of(), false, 7);
   private static final SessionClient OFFICE_CLIENT =
       new SessionClient("10.0.0.1", "Firefox on Linux");
   private static final SessionClient MOBILE_CLIENT =
@@ -52,7 +52,7 @@ class StoredOwnSessionServiceTest {
   void usersSeeOnlyTheirOwnSessions() {
     Session olderSession = sessions.begin(JANE, OFFICE_CLIENT).session();
     Session currentSession = sessions.begin(JANE, MOBILE_CLIENT).session();
-    sessions.begin(Identity.person("john", List.of(), false, 7), OFFICE_CLIENT);
+    sessions.begin(Identity.user("john", List.of(), false, 7), OFFICE_CLIENT);
 
     List<OwnSession> activeSessions = own.listActive(JANE.withSession(currentSession), null, 10);
 
@@ -94,7 +94,7 @@ class StoredOwnSessionServiceTest {
   void signOutEverywhereHidesEarlierSessions() {
     sessions.begin(JANE, OFFICE_CLIENT);
 
-    assertThat(own.listActive(Identity.person("jane", List.of(), false, 8), null, 10)).isEmpty();
+    assertThat(own.listActive(Identity.user("jane", List.of(), false, 8), null, 10)).isEmpty();
   }
 
   @Test
@@ -117,7 +117,7 @@ class StoredOwnSessionServiceTest {
   @Test
   void cannotEndOtherUsersOrEndedSessions() {
     UUID johnSessionId =
-        sessions.begin(Identity.person("john", List.of(), false, 7), OFFICE_CLIENT).session().id();
+        sessions.begin(Identity.user("john", List.of(), false, 7), OFFICE_CLIENT).session().id();
     UUID endedSessionId = sessions.begin(JANE, OFFICE_CLIENT).session().id();
     sessions.end(endedSessionId);
 

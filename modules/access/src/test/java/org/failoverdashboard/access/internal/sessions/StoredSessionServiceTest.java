@@ -29,7 +29,7 @@ import org.failoverdashboard.fixtures.ManualTime;
 import org.junit.jupiter.api.Test;
 
 class StoredSessionServiceTest {
-  private static final Identity JANE = Identity.person("jane", List.of(), false, 7);
+  private static final Identity JANE = Identity.user("jane", List.of(), false, 7);
   private static final SessionClient CLIENT = new SessionClient("10.0.0.1", "Firefox on Linux");
   private static final SessionClient OTHER_CLIENT = new SessionClient("10.0.0.9", "curl");
   private static final SessionIdleTimeout IDLE = new SessionIdleTimeout(Duration.ofHours(2));
@@ -83,7 +83,7 @@ class StoredSessionServiceTest {
     time.pass(AFTER_GRACE_PERIOD);
     StoredSessionService after = createInstance(time, NEW_KEY, Optional.empty());
 
-    assertThat(renew(after, fourthToken).session().person()).isEqualTo("jane");
+    assertThat(renew(after, fourthToken).session().user()).isEqualTo("jane");
     assertThat(after.renew(originalToken, CLIENT)).isInstanceOf(SessionRenewal.Refused.class);
     assertThat(events).isEmpty();
   }

@@ -16,7 +16,8 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
  * Reads unfinished failovers, open incidents and pending operations from the control database, and
  * passes them to the supervisors.
  */
-public final class PendingWorkDispatcher {
+public record PendingWorkDispatcher(
+    FailoverRepository failoverRepository, Leadership leadership, SnapshotFactory snapshotFactory) {
   /** Receives the unfinished work. */
   public interface WorkReceiver {
     /** A failover is recorded as running. */
@@ -24,19 +25,6 @@ public final class PendingWorkDispatcher {
 
     /** Receives an open incident. */
     void takeOverIncident(ClusterId cluster, RecordedIncident incident);
-  }
-
-  private final FailoverRepository failoverRepository;
-  private final Leadership leadership;
-  private final SnapshotFactory snapshotFactory;
-
-  public PendingWorkDispatcher(
-      FailoverRepository failoverRepository,
-      Leadership leadership,
-      SnapshotFactory snapshotFactory) {
-    this.failoverRepository = failoverRepository;
-    this.leadership = leadership;
-    this.snapshotFactory = snapshotFactory;
   }
 
   /** Reads the unfinished work. Called about once a second. */

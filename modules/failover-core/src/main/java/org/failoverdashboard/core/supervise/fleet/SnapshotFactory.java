@@ -27,6 +27,7 @@ import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.DecisionFacts;
+import org.failoverdashboard.core.domain.Drawbacks;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.PromotedNodeDiagnoser;
 import org.failoverdashboard.core.supervise.fleet.FleetViewCache.CachedFleetView;
@@ -405,7 +406,7 @@ public final class SnapshotFactory {
   }
 
   private DecisionSnapshot ranked(DecisionSnapshot snapshot) {
-    return snapshot.rankedBy(readiness.apply(snapshot.cluster().id()));
+    return Drawbacks.rank(snapshot, readiness.apply(snapshot.cluster().id()));
   }
 
   private DecisionSnapshot unrankedSnapshot(

@@ -21,7 +21,7 @@ public final class DecisionPayload {
             .map(vote -> Map.of("observer", vote.observer(), "diagnosis", vote.diagnosis().name()))
             .toList());
     payload.put("vetoes", decision.vetoes().stream().map(DecisionPayload::vetoPayload).toList());
-    payload.put("lifted", decision.lifted().stream().map(GuardVeto::guard).toList());
+    payload.put("lifted", decision.overridden().stream().map(GuardVeto::guard).toList());
     payload.put(
         "candidates",
         decision.candidates().stream().map(DecisionPayload::candidatePayload).toList());

@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import org.failoverdashboard.common.StoredNames;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.text.UnitFormat;
@@ -95,7 +96,7 @@ public final class OpenIncident {
   /** Returns whether a failover or switchover was attempted. */
   public boolean hasActed() {
     return reportedPhases.contains(IncidentPhase.CONFIRMED)
-        || reportedPhases.contains(IncidentPhase.ORDERED);
+        || reportedPhases.contains(IncidentPhase.REQUESTED);
   }
 
   public UUID id() {
@@ -273,7 +274,7 @@ public final class OpenIncident {
 
   private void emitPhase(
       IncidentPhase phase, Actor actor, String reason, Map<String, Object> payload) {
-    if (phase == IncidentPhase.ORDERED) {
+    if (phase == IncidentPhase.REQUESTED) {
       emitter.emitFirstEvent(id, cluster, type(phase), actor, reason, payload);
     } else {
       emitter.write(cluster, type(phase), actor, id, reason, withIsolation(payload));
@@ -282,34 +283,32 @@ public final class OpenIncident {
 
   /** Returns the event type of a phase. */
   public static String type(IncidentPhase phase) {
-    return "incident." + phase.name().toLowerCase(Locale.ROOT);
+    return "incident." + StoredNames.of(phase).toLowerCase(Locale.ROOT);
   }
 
   /** Returns a listener that records a failover's progress in this incident. */
   public SwitchoverListener report(String clusterName, long term) {
-    return new PhaseReport(this, clusterName, term);
+    return new PhaseReport(clusterName, term);
   }
 
   /** Records a failover's progress as incident events. */
-  private static final class PhaseReport implements SwitchoverListener {
-    private final OpenIncident incident;
-    private final EventEmitter emitter;
-    private final String cluster;
+  private final class PhaseReport implements SwitchoverListener {
+    private final String clusterName;
     private final long term;
-    private final Actor instanceActor;
 
-    PhaseReport(OpenIncident incident, String cluster, long term) {
-      this.incident = incident;
-      this.emitter = incident.emitter;
-      this.cluster = cluster;
+    PhaseReport(String clusterName, long term) {
+      this.clusterName = clusterName;
       this.term = term;
-      this.instanceActor = incident.instanceActor;
+    }
+
+    private void report(IncidentPhase phase, String reason, Map<String, Object> payload) {
+      phase(phase, instanceActor, reason, payload);
     }
 
     @Override
     public void intended(FailoverStep step, Collection<Node> nodes) {
       if (step == FailoverStep.QUIESCE) {
-        incident.markOutageStart();
+        markOutageStart();
       }
       emitStep("failover.step_intended", step, sortedNames(nodes), step.description());
     }
@@ -321,14 +320,14 @@ public final class OpenIncident {
 
     private void emitStep(String type, FailoverStep step, List<String> nodes, String reason) {
       Map<String, Object> payload =
-          incident.withElapsed(Map.of("step", step.name(), "nodes", nodes, "term", term));
-      emitter.write(cluster, type, instanceActor, incident.id(), reason, payload);
+          withElapsed(Map.of("step", StoredNames.of(step), "nodes", nodes, "term", term));
+      emitter.write(clusterName, type, instanceActor, id, reason, payload);
     }
 
     @Override
     public void replaying(Node standby, long remainingBytes, @Nullable Duration remainingTime) {
       Map<String, Object> payload =
-          incident.withElapsed(
+          withElapsed(
               Map.of("node", standby.name(), "remaining_bytes", remainingBytes, "term", term));
       String reason =
           "%s has %s of WAL left to replay"
@@ -340,21 +339,19 @@ public final class OpenIncident {
                 + UnitFormat.time(Duration.ofSeconds(remainingTime.toSeconds() + 1));
       }
       // The report ends a blocked state, so a later block by the same rule must be emitted.
-      incident.blockerKey = "";
-      emitter.write(
-          cluster, "failover.replay_awaited", instanceActor, incident.id(), reason, payload);
+      blockerKey = "";
+      emitter.write(clusterName, "failover.replay_awaited", instanceActor, id, reason, payload);
     }
 
     @Override
     public void fenced(String method) {
-      incident.phase(IncidentPhase.FENCED, instanceActor, method, Map.of("how", method));
+      report(IncidentPhase.FENCED, method, Map.of("how", method));
     }
 
     @Override
     public void notFenced(String reason) {
-      incident.phase(
+      report(
           IncidentPhase.NOT_FENCED,
-          instanceActor,
           "the former primary may still acknowledge writes: " + reason,
           Map.of());
     }
@@ -382,11 +379,7 @@ public final class OpenIncident {
         payload.put("loss", loss.describe());
         payload.put("loss_excluded", !loss.isAtRisk());
       }
-      incident.phase(
-          IncidentPhase.PROMOTED,
-          instanceActor,
-          node.name() + " is the primary of term " + term,
-          payload);
+      report(IncidentPhase.PROMOTED, node.name() + " is the primary of term " + term, payload);
     }
 
     @Override
@@ -396,57 +389,53 @@ public final class OpenIncident {
 
     @Override
     public void writable(Node node, Duration age) {
-      if (!incident.reportedPhases.add(IncidentPhase.WRITABLE)) {
+      if (!reportedPhases.add(IncidentPhase.WRITABLE)) {
         return;
       }
       long end = emitter.nanoTime() - age.toNanos();
       Map<String, Object> payload = new HashMap<>(Map.of("node", node.name()));
-      incident.startNanos.ifPresent(start -> payload.put("elapsed_ms", (end - start) / 1e6));
-      incident.outageSinceNanos.ifPresent(start -> payload.put("rto_ms", (end - start) / 1e6));
+      startNanos.ifPresent(start -> payload.put("elapsed_ms", (end - start) / 1e6));
+      outageSinceNanos.ifPresent(start -> payload.put("rto_ms", (end - start) / 1e6));
       String type = type(IncidentPhase.WRITABLE);
       String reason = node.name() + " acknowledges commits";
       emitter.write(
-          cluster,
+          clusterName,
           type,
           emitter.toInstant(end),
           instanceActor,
-          incident.id(),
+          id,
           reason,
-          incident.withIsolation(payload));
+          withIsolation(payload));
     }
 
     @Override
     public void quiesced(Node primary, Lsn end) {
-      incident.phase(
+      report(
           IncidentPhase.QUIESCED,
-          instanceActor,
           primary.name() + " no longer accepts writes; its WAL ends at " + end,
           Map.of("node", primary.name(), "lsn", end.toString()));
     }
 
     @Override
     public void released(Node primary, String reason) {
-      incident.phase(
+      report(
           IncidentPhase.RESTORED,
-          instanceActor,
           primary.name() + " accepts writes again: " + reason,
-          incident.withOutage("outage_ms", Map.of("node", primary.name())));
+          withOutage("outage_ms", Map.of("node", primary.name())));
     }
 
     @Override
     public void preparationFailed(Node primary, String reason) {
-      incident.phase(
+      report(
           IncidentPhase.RESTORED,
-          instanceActor,
           "the switchover ended before it stopped writes on " + primary.name() + ": " + reason,
           Map.of("node", primary.name(), "outage_ms", 0.0));
     }
 
     @Override
     public void awaitingStandby(Node node) {
-      incident.phase(
+      report(
           IncidentPhase.AWAITING_STANDBY,
-          instanceActor,
           node.name()
               + " accepts writes, but its commits wait until a synchronous standby connects",
           Map.of("node", node.name()));
@@ -454,18 +443,16 @@ public final class OpenIncident {
 
     @Override
     public void published(Node node) {
-      incident.phase(
+      report(
           IncidentPhase.PUBLISHED,
-          instanceActor,
           node.name() + " is published as the primary",
           Map.of("node", node.name(), "term", term));
     }
 
     @Override
     public void streamingAgain(Collection<Node> streamingNodes, Collection<Node> missingNodes) {
-      incident.phase(
+      report(
           IncidentPhase.STREAMING_AGAIN,
-          instanceActor,
           describeStreaming(sortedNames(streamingNodes), sortedNames(missingNodes)),
           Map.of("nodes", sortedNames(streamingNodes), "missing", sortedNames(missingNodes)));
     }

@@ -26,10 +26,10 @@ public final class ProgressGrace {
         decision.vetoes().stream()
             .filter(veto -> veto.passesInMs() == null)
             .map(GuardVeto::guard)
-            .filter(guard -> !guard.equals(FailoverGuard.STORM_BRAKE.id()))
+            .filter(guard -> !guard.equals(FailoverGuard.CIRCUIT_BREAKER.id()))
             .toList();
     if (!decision.rule().equals("vetoed")
-        || !guards.equals(List.of(FailoverGuard.NOT_ENOUGH_OBSERVERS.id()))) {
+        || !guards.equals(List.of(FailoverGuard.NOT_ENOUGH_INSTANCES.id()))) {
       return false;
     }
     voteWaitStart = Objects.requireNonNullElse(voteWaitStart, nowNanos);

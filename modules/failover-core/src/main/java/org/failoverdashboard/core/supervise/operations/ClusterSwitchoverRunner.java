@@ -36,24 +36,11 @@ import org.failoverdashboard.regions.api.inventory.Node;
  * <p>Invariant: a step is recorded before it is sent, and of PROMOTED and BACK only one ever is. So
  * any leader instance can resume it, and the two clusters never both accept writes.
  */
-final class ClusterSwitchoverRunner {
-
-  private final SupervisorContext supervisorContext;
-  private final SnapshotFactory snapshotFactory;
-  private final SupervisedCluster supervised;
-  private final OperationRunner operationRunner;
-
-  ClusterSwitchoverRunner(
-      SupervisorContext supervisorContext,
-      SnapshotFactory snapshotFactory,
-      SupervisedCluster supervised,
-      OperationRunner operationRunner) {
-    this.supervisorContext = supervisorContext;
-    this.snapshotFactory = snapshotFactory;
-    this.supervised = supervised;
-    this.operationRunner = operationRunner;
-  }
-
+record ClusterSwitchoverRunner(
+    SupervisorContext supervisorContext,
+    SnapshotFactory snapshotFactory,
+    SupervisedCluster supervised,
+    OperationRunner operationRunner) {
   /** Starts the switchover, or resumes it at the recorded step. */
   void execute(PendingOperation operation, ClusterSwitchover switchover, ClusterObserved observed)
       throws InterruptedException {

@@ -17,6 +17,7 @@ import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.domain.ApprovalRule;
 import org.failoverdashboard.core.domain.PatroniRules;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
@@ -390,7 +391,7 @@ public final class ForwardedOperationRunner {
           open.withOutage("rto_ms", Map.of("node", node.name())));
       if (!primaryAdopted) {
         DecisionSnapshot snapshot = snapshotFactory.snapshot(now);
-        Decision decision = snapshot.decide();
+        Decision decision = RuleTable.decide(snapshot);
         primaryAdopted =
             decision.outcome() == DecisionOutcome.ADOPT
                 && primaryReconciler.adopt(snapshot, decision, token);

@@ -12,27 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The client for clusters that Patroni or CloudNativePG manages. */
 public interface ManagerClient {
   /** Manages no cluster. */
-  ManagerClient NONE =
-      new ManagerClient() {
-        @Override
-        public boolean manages(ClusterId cluster) {
-          return false;
-        }
-
-        @Override
-        public ManagerStatus status(Cluster cluster) {
-          return ManagerStatus.unresponsive("no Patroni API is configured");
-        }
-
-        @Override
-        public ManagerResponse changeLeader(
-            Cluster cluster,
-            DecisionOutcome requestedOutcome,
-            ManagerStatus status,
-            @Nullable Node target) {
-          return new ManagerResponse(false, false, "no Patroni API is configured");
-        }
-      };
+  ManagerClient NONE = _ -> false;
 
   /**
    * The manager's response.
@@ -62,7 +42,9 @@ public interface ManagerClient {
   }
 
   /** Reads the members' status. */
-  ManagerStatus status(Cluster cluster) throws InterruptedException;
+  default ManagerStatus status(Cluster cluster) throws InterruptedException {
+    return ManagerStatus.unresponsive("no Patroni API is configured");
+  }
 
   /**
    * Requests a change of leader and waits for it, for about 30 s at most.
@@ -71,12 +53,14 @@ public interface ManagerClient {
    * @param status the members' status; naming its leader prevents a duplicate switchover
    * @param target null to let Patroni choose
    */
-  ManagerResponse changeLeader(
+  default ManagerResponse changeLeader(
       Cluster cluster,
       DecisionOutcome requestedOutcome,
       ManagerStatus status,
       @Nullable Node target)
-      throws InterruptedException;
+      throws InterruptedException {
+    return new ManagerResponse(false, false, "no Patroni API is configured");
+  }
 
   /** Returns the dynamic configuration; empty if no member responds. */
   default Map<String, Object> config(Cluster cluster) throws InterruptedException {

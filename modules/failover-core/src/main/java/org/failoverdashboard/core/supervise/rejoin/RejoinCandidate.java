@@ -27,27 +27,4 @@ public record RejoinCandidate(
     boolean passedOver,
     boolean awaited,
     boolean lossless,
-    boolean switchedOver) {
-  /** Creates a candidate whose failover is not proved lossless. */
-  public RejoinCandidate(
-      @Nullable UUID failoverId,
-      @Nullable UUID incident,
-      ClusterId cluster,
-      long term,
-      NodeId primary,
-      NodeId node,
-      boolean passedOver,
-      boolean commitsWaiting) {
-    this(
-        failoverId,
-        incident,
-        cluster,
-        term,
-        primary,
-        node,
-        passedOver,
-        commitsWaiting,
-        false,
-        false);
-  }
-}
+    boolean switchedOver) {}

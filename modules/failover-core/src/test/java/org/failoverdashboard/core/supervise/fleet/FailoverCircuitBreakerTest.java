@@ -68,7 +68,7 @@ class FailoverCircuitBreakerTest {
 
   @Test
   void breakerCannotBeReleasedUnlessTripped() {
-    assertThat(breaker.releaseEvent(Actor.person("ops"), "it was the switch")).isEmpty();
+    assertThat(breaker.releaseEvent(Actor.user("ops"), "it was the switch")).isEmpty();
     assertThat(breaker.reset()).isFalse();
 
     assertThat(fixture.events).isEmpty();
@@ -89,14 +89,14 @@ class FailoverCircuitBreakerTest {
     breaker.evaluate(fleetWithFailures(0, 1, 2));
     assertThat(breaker.massFailure().orElseThrow().failing()).isEqualTo(3);
     fixture.advance(Duration.ofSeconds(2));
-    breaker.release(breaker.releaseEvent(Actor.person("ops"), "it was the switch").orElseThrow());
+    breaker.release(breaker.releaseEvent(Actor.user("ops"), "it was the switch").orElseThrow());
 
     assertThat(breaker.isTripped()).isFalse();
     assertThat(breaker.massFailure()).isEmpty();
     assertThat(breaker.evaluate(fleetWithFailures(0, 1, 2))).as("those were released").isNull();
     DomainEvent releaseEvent = fixture.events.getLast();
     assertThat(releaseEvent.type()).isEqualTo("fleet.storm_brake_released");
-    assertThat(releaseEvent.actor()).isEqualTo(Actor.person("ops"));
+    assertThat(releaseEvent.actor()).isEqualTo(Actor.user("ops"));
     assertThat(releaseEvent.reason()).isEqualTo("it was the switch");
     assertThat(releaseEvent.payload())
         .containsEntry("failing", 3)

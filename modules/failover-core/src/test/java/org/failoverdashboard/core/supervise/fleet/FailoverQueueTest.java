@@ -146,9 +146,7 @@ public class FailoverQueueTest {
             TestCluster.healthy().fails("alpha", FailureKind.AUTHENTICATION),
             Diagnosis.Kind.PRIMARY_REJECTING),
         Arguments.of(
-            "of which nobody knows since when it is lost",
-            new TestCluster(),
-            Diagnosis.Kind.PRIMARY_SUSPECTED),
+            "with an unknown failure time", new TestCluster(), Diagnosis.Kind.PRIMARY_SUSPECTED),
         Arguments.of(
             "that has had its moment",
             TestCluster.healthy().refusesFor("alpha", FailoverQueue.RESERVATION_WINDOW),

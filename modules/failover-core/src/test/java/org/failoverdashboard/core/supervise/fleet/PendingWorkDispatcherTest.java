@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.plan.FailoverClaim;
@@ -162,13 +160,6 @@ class PendingWorkDispatcherTest {
   }
 
   private PendingOperation operation() {
-    return new PendingOperation(
-        new UUID(0, 7),
-        cluster,
-        PendingOperation.Kind.SWITCHOVER,
-        null,
-        Set.of(),
-        Actor.person("admin"),
-        "because");
+    return fixture.operation(PendingOperation.Kind.SWITCHOVER, "beta", "because");
   }
 }

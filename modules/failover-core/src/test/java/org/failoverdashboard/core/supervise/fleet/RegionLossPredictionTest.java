@@ -17,6 +17,8 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.InstallationLayout;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.domain.RegionFailure;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory.KnownInstance;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -106,9 +108,7 @@ class RegionLossPredictionTest {
     DecisionSnapshot now =
         new TestCluster()
             .standbyNames(ManagedStandbyNames.of(List.of("beta")))
-            .writes("alpha", 1000)
-            .streams("beta", 1000)
-            .streams("gamma", 1000)
+            .allStream()
             .votes(new InstanceVote("here", Diagnosis.Kind.HEALTHY))
             .snapshot();
     var policy =
@@ -119,16 +119,14 @@ class RegionLossPredictionTest {
     var layout = new InstallationLayout(Map.of("here", instanceRegion), controlRegion, null);
 
     DecisionSnapshot after =
-        layout.ifRegionLost(
-            now.with(now.observations().with(now.cluster().with(policy))), "region-beta");
+        RegionFailure.of(
+            layout, now.with(now.observations().with(now.cluster().with(policy))), "region-beta");
 
     assertThat(after.diagnosis().kind()).isEqualTo(expected);
   }
 
   private Decision predict() {
-    return snapshots
-        .layout()
-        .ifRegionLost(snapshots.forPrediction(fixture.observed()), LOST)
-        .decide();
+    return RuleTable.decide(
+        RegionFailure.of(snapshots.layout(), snapshots.forPrediction(fixture.observed()), LOST));
   }
 }

@@ -17,6 +17,8 @@ import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.domain.MassFailureDetector;
+import org.failoverdashboard.core.domain.RegionFailure;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -56,10 +58,11 @@ class SnapshotFactoryTest {
             List.of(
                 snapshotFactory.ifPrimaryLost(fixture.observed()),
                 snapshotFactory.forPrediction(fixture.observed()),
-                snapshotFactory
-                    .layout()
-                    .ifRegionLost(snapshotFactory.forPrediction(fixture.observed()), "b")))
-        .extracting(snapshot -> snapshot.ifPrimaryDied().decide().outcome())
+                RegionFailure.of(
+                    snapshotFactory.layout(),
+                    snapshotFactory.forPrediction(fixture.observed()),
+                    "b")))
+        .extracting(snapshot -> RuleTable.decide(snapshot.ifPrimaryDied()).outcome())
         .containsExactly(
             DecisionOutcome.FAIL_OVER, DecisionOutcome.FAIL_OVER, DecisionOutcome.REFUSE);
     assertThat(fixture.repository.log).isEmpty();
@@ -109,7 +112,7 @@ class SnapshotFactoryTest {
     assertThat(massFailureFor(Kind.HEALTHY)).as("nothing is wrong here").isNull();
 
     assertThat(massFailureFor(Kind.PRIMARY_DEAD)).isNotNull();
-    assertThat(massFailureFor(Kind.HEALTHY)).as("the brake is on").isNotNull();
+    assertThat(massFailureFor(Kind.HEALTHY)).as("the circuit breaker is tripped").isNotNull();
   }
 
   @Test

@@ -98,7 +98,7 @@ class OpenIncidentTest {
   /** The store takes each id once. */
   @Test
   void onlyTheFirstEventSharesTheIncidentId() {
-    emitPhase(IncidentPhase.ORDERED);
+    emitPhase(IncidentPhase.REQUESTED);
     emitPhase(IncidentPhase.QUIESCED);
 
     assertThat(fixture.events).extracting(DomainEvent::id).startsWith(ID).doesNotHaveDuplicates();

@@ -30,25 +30,25 @@ class SupervisorIncidentEventsTest {
   void failoverEventsIncludeAllMeasurements() throws InterruptedException {
     fixture.supervisor().evaluate();
 
-    DomainEvent suspectedEvent = singleEvent("incident.suspected");
+    DomainEvent suspectedEvent = fixture.singleEvent("incident.suspected");
     assertThat(suspectedEvent.at())
         .isBetween(Instant.EPOCH.minusMillis(60_010), Instant.EPOCH.minusMillis(60_009));
     assertThat(suspectedEvent.actor()).isEqualTo(Actor.observer("here"));
     assertThat(suspectedEvent.payload()).containsEntry("primary", "alpha").containsKey("evidence");
-    assertThat(singleEvent("incident.promoted").payload())
+    assertThat(fixture.singleEvent("incident.promoted").payload())
         .containsEntry("node", "beta")
         .containsEntry("timeline", 2)
         .containsEntry("loss_excluded", true)
         .containsEntry("awaits_protection", true)
         .containsEntry("loss_bytes", 0L);
-    assertThat(singleEvent("incident.published").payload()).containsEntry("term", 8L);
-    DomainEvent streamingEvent = singleEvent("incident.streaming_again");
+    assertThat(fixture.singleEvent("incident.published").payload()).containsEntry("term", 8L);
+    DomainEvent streamingEvent = fixture.singleEvent("incident.streaming_again");
     assertThat(streamingEvent.payload())
         .containsEntry("nodes", List.of("gamma"))
         .containsEntry("missing", List.of());
     assertThat(streamingEvent.reason()).isEqualTo("every reachable standby streams: gamma");
-    assertMs(singleEvent("incident.writable"), "rto_ms", AGE_MS);
-    assertMs(singleEvent("incident.writable"), "elapsed_ms", AGE_MS);
+    assertMs(fixture.singleEvent("incident.writable"), "rto_ms", AGE_MS);
+    assertMs(fixture.singleEvent("incident.writable"), "elapsed_ms", AGE_MS);
     assertThat(fixture.events)
         .extracting(DomainEvent::incident)
         .containsOnly(suspectedEvent.incident());
@@ -70,17 +70,10 @@ class SupervisorIncidentEventsTest {
     exemptFixture.supervisor().evaluate();
 
     String loss = "except where synchronous commit is reduced or disabled: ROLE app";
-    assertThat(exemptFixture.events)
-        .filteredOn(event -> event.type().equals("incident.confirmed"))
-        .singleElement()
-        .satisfies(event -> assertThat(event.reason()).contains(loss));
-    assertThat(exemptFixture.events)
-        .filteredOn(event -> event.type().equals("incident.promoted"))
-        .singleElement()
-        .satisfies(event ->
-            assertThat(event.payload())
-                .doesNotContainKey("loss_bytes")
-                .hasEntrySatisfying("loss", it -> assertThat(it).asString().contains(loss)));
+    assertThat(exemptFixture.singleEvent("incident.confirmed").reason()).contains(loss);
+    assertThat(exemptFixture.singleEvent("incident.promoted").payload())
+        .doesNotContainKey("loss_bytes")
+        .hasEntrySatisfying("loss", it -> assertThat(it).asString().contains(loss));
   }
 
   @Test
@@ -90,7 +83,7 @@ class SupervisorIncidentEventsTest {
 
     fixture.supervisor().evaluate();
 
-    assertThat(singleEvent("incident.promoted").payload())
+    assertThat(fixture.singleEvent("incident.promoted").payload())
         .doesNotContainKey("loss_bytes")
         .hasEntrySatisfying(
             "loss",
@@ -103,7 +96,7 @@ class SupervisorIncidentEventsTest {
 
     fixture.supervisor().evaluate();
 
-    DomainEvent confirmedEvent = singleEvent("incident.confirmed");
+    DomainEvent confirmedEvent = fixture.singleEvent("incident.confirmed");
     assertThat(confirmedEvent.actor()).isEqualTo(Actor.rule("primary-dead"));
     assertThat(confirmedEvent.payload())
         .containsEntry("rule", "primary-dead")
@@ -132,7 +125,7 @@ class SupervisorIncidentEventsTest {
     assertThat(steps("failover.step_intended"))
         .contains("CUT [beta, gamma]", "PROMOTE [beta]", "REPOINT [gamma]", "PUBLISH [beta]");
     assertThat(steps("failover.step_failed")).containsExactly("REPOINT [gamma]");
-    DomainEvent streamingEvent = singleEvent("incident.streaming_again");
+    DomainEvent streamingEvent = fixture.singleEvent("incident.streaming_again");
     assertThat(streamingEvent.reason()).isEqualTo("streaming: []; not streaming yet: [gamma]");
     assertThat(streamingEvent.payload()).containsEntry("missing", List.of("gamma"));
   }
@@ -151,7 +144,7 @@ class SupervisorIncidentEventsTest {
 
     fixture.supervisor().evaluate();
 
-    assertThat(singleEvent("incident.not_fenced").reason())
+    assertThat(fixture.singleEvent("incident.not_fenced").reason())
         .startsWith("the former primary may still acknowledge writes: ");
     assertThat(fixture.eventTypes()).doesNotContain("incident.fenced");
   }
@@ -162,7 +155,7 @@ class SupervisorIncidentEventsTest {
 
     fixture.supervisor().evaluate();
 
-    assertThat(singleEvent("incident.streaming_again").reason())
+    assertThat(fixture.singleEvent("incident.streaming_again").reason())
         .isEqualTo("there is no other standby to repoint");
   }
 
@@ -173,7 +166,8 @@ class SupervisorIncidentEventsTest {
 
     fixture.supervisor().evaluate();
 
-    assertThat(singleEvent("incident.awaiting_standby").payload()).containsEntry("node", "beta");
+    assertThat(fixture.singleEvent("incident.awaiting_standby").payload())
+        .containsEntry("node", "beta");
     assertThat(fixture.eventTypes())
         .doesNotContain("incident.writable", "incident.streaming_again");
   }
@@ -192,8 +186,9 @@ class SupervisorIncidentEventsTest {
 
     assertThat(fixture.eventTypes())
         .containsExactly("incident.suspected", "incident.blocked", "incident.recovered");
-    assertThat(singleEvent("incident.suspected").payload()).containsEntry("kind", "STALL");
-    assertThat(singleEvent("incident.blocked").payload()).containsEntry("rule", "commits-stalled");
+    assertThat(fixture.singleEvent("incident.suspected").payload()).containsEntry("kind", "STALL");
+    assertThat(fixture.singleEvent("incident.blocked").payload())
+        .containsEntry("rule", "commits-stalled");
   }
 
   /** The first trouble says nothing of what is to be done about the second. */
@@ -201,8 +196,7 @@ class SupervisorIncidentEventsTest {
   void recordsAPrimaryFailureDuringAStall() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy();
     fixture.forcedDiagnosis = Diagnosis.Kind.COMMITS_STALLED;
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
     fixture.advance(Duration.ofSeconds(1));
     supervisor.evaluate();
 
@@ -221,8 +215,7 @@ class SupervisorIncidentEventsTest {
   void expectedStallAfterAFailoverOpensNoIncident() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary("ANY 2 (alpha, beta, gamma)");
     fixture.servers.localDurability = NodeOperations.WriteDurability.LOCAL;
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
     int eventCount = fixture.events.size();
 
     fixture.testCluster = TestCluster.healthy();
@@ -237,8 +230,7 @@ class SupervisorIncidentEventsTest {
   @Test
   void recordsAChangedBlockingReason() throws InterruptedException {
     fixture.testCluster.paused();
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
 
     fixture.testCluster = TestCluster.deadPrimary().maintenance("alpha");
     supervisor.evaluate();
@@ -255,7 +247,7 @@ class SupervisorIncidentEventsTest {
     supervisor.evaluate();
 
     assertThat(fixture.eventTypes()).containsExactly("incident.suspected", "incident.blocked");
-    DomainEvent blockedEvent = singleEvent("incident.blocked");
+    DomainEvent blockedEvent = fixture.singleEvent("incident.blocked");
     assertThat(blockedEvent.payload())
         .containsEntry("rule", "vetoed")
         .containsEntry("reason", blockedEvent.reason());
@@ -287,15 +279,16 @@ class SupervisorIncidentEventsTest {
     fixture.supervisor().evaluate();
 
     assertThat(fixture.eventTypes()).containsExactly("incident.suspected", "incident.blocked");
-    assertThat(fixture.repository.openIncidents).as("nobody could end it there").isEmpty();
+    assertThat(fixture.repository.openIncidents)
+        .as("a stored incident could not be ended")
+        .isEmpty();
   }
 
   @Test
   void unstoredIncidentIsClosedByItsCreator() throws InterruptedException {
     fixture.repository.ownToken = 2;
     fixture.database = State.UNREACHABLE;
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
 
     fixture.testCluster = TestCluster.healthy();
     supervisor.evaluate();
@@ -312,8 +305,7 @@ class SupervisorIncidentEventsTest {
     fixture.repository.ownToken = 2;
     fixture.database = State.UNREACHABLE;
     fixture.testCluster.paused();
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
 
     fixture.database = State.READY;
     supervisor.evaluate();
@@ -330,8 +322,7 @@ class SupervisorIncidentEventsTest {
   void formerLeaderClosesItsUnstoredIncident() throws InterruptedException {
     fixture.testCluster.paused();
     fixture.repository.failingCalls.add("opened");
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
 
     fixture.repository.ownToken = 2;
     fixture.testCluster = TestCluster.healthy();
@@ -344,8 +335,7 @@ class SupervisorIncidentEventsTest {
   void briefPrimaryFailureOpensNoIncident() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
     ClusterSupervisor supervisor = fixture.supervisor();
-    long failedNanos =
-        fixture.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
+    long failedNanos = fixture.primaryFailedNanos();
 
     fixture.nanos = failedNanos + Duration.ofMillis(250).toNanos() - 1;
     supervisor.evaluate();
@@ -359,8 +349,7 @@ class SupervisorIncidentEventsTest {
   void recordsNoRefusalForABriefFailure() throws InterruptedException {
     fixture.testCluster.paused();
     ClusterSupervisor supervisor = fixture.supervisor();
-    long failedNanos =
-        fixture.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
+    long failedNanos = fixture.primaryFailedNanos();
 
     fixture.nanos = failedNanos + Duration.ofMillis(250).toNanos() - 1;
     supervisor.evaluate();
@@ -374,8 +363,7 @@ class SupervisorIncidentEventsTest {
   @Test
   void recoveryToDegradedStateClosesIncident() throws InterruptedException {
     fixture.testCluster.paused();
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
 
     fixture.testCluster = TestCluster.healthy().refuses("gamma");
     supervisor.evaluate();
@@ -386,8 +374,7 @@ class SupervisorIncidentEventsTest {
   @Test
   void localIncidentTakesPrecedenceOverAnInheritedOne() throws InterruptedException {
     fixture.testCluster.paused();
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
     supervisor.takeOverIncident(
         new RecordedIncident(new UUID(0, 9), fixture.testCluster.cluster().id(), "alpha"));
     supervisor.evaluate();
@@ -395,15 +382,14 @@ class SupervisorIncidentEventsTest {
     fixture.testCluster = TestCluster.healthy();
     supervisor.evaluate();
 
-    assertThat(singleEvent("incident.recovered").incident())
-        .isEqualTo(singleEvent("incident.suspected").incident());
+    assertThat(fixture.singleEvent("incident.recovered").incident())
+        .isEqualTo(fixture.singleEvent("incident.suspected").incident());
   }
 
   @Test
   void staleReadDoesNotMarkCompletedIncidentAsRecovered() throws InterruptedException {
     fixture.testCluster.paused();
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
     RecordedIncident staleIncident = fixture.repository.openIncidents().getFirst();
 
     fixture.testCluster = TestCluster.deadPrimary("").maxLossBytes(10_000);
@@ -422,8 +408,7 @@ class SupervisorIncidentEventsTest {
   void recordsASuspicionAfter250Milliseconds() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
     ClusterSupervisor supervisor = fixture.supervisor();
-    long failedNanos =
-        fixture.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
+    long failedNanos = fixture.primaryFailedNanos();
 
     fixture.nanos = failedNanos + Duration.ofMillis(250).toNanos();
     supervisor.evaluate();
@@ -435,8 +420,7 @@ class SupervisorIncidentEventsTest {
   void retriesStoringAnIncident() throws InterruptedException {
     fixture.testCluster.paused();
     fixture.repository.failingCalls.add("opened");
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
     assertThat(fixture.repository.openIncidents).isEmpty();
 
     fixture.repository.failingCalls.clear();
@@ -447,8 +431,7 @@ class SupervisorIncidentEventsTest {
   @Test
   void retriesClosingIncidentWithoutDuplicateEvent() throws InterruptedException {
     fixture.testCluster.paused();
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
     fixture.testCluster = TestCluster.healthy();
     fixture.repository.failingCalls.add("ended");
     supervisor.evaluate();
@@ -463,8 +446,7 @@ class SupervisorIncidentEventsTest {
   @Test
   void failoverClosesTheStoredIncident() throws InterruptedException {
     fixture.testCluster.paused();
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
 
     fixture.testCluster = TestCluster.deadPrimary();
     supervisor.evaluate();
@@ -477,13 +459,12 @@ class SupervisorIncidentEventsTest {
 
   @Test
   void secondFailureOpensANewIncident() throws InterruptedException {
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
     DomainEvent first = fixture.events.getFirst();
 
     supervisor.evaluate();
 
-    DomainEvent blockedEvent = singleEvent("incident.blocked");
+    DomainEvent blockedEvent = fixture.singleEvent("incident.blocked");
     assertThat(blockedEvent.reason()).startsWith("the last failover ended less than ");
     assertThat(blockedEvent.payload()).as("it fails over by itself").containsKey("acts_in_ms");
     assertThat(blockedEvent.incident()).isNotEqualTo(first.incident());
@@ -492,24 +473,16 @@ class SupervisorIncidentEventsTest {
   /** Whoever waited for the end of the cool-down would wait in vain. */
   @Test
   void reportsAPermanentBlockerDuringTheCoolDown() throws InterruptedException {
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.evaluate();
+    ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
     fixture.testCluster = TestCluster.deadPrimary("");
 
     supervisor.evaluate();
 
-    DomainEvent blockedEvent = singleEvent("incident.blocked");
+    DomainEvent blockedEvent = fixture.singleEvent("incident.blocked");
     assertThat(blockedEvent.payload())
         .containsEntry("rule", "loss-not-allowed")
         .doesNotContainKey("acts_in_ms");
     assertThat(blockedEvent.reason()).doesNotContain("the last failover");
-  }
-
-  private DomainEvent singleEvent(String type) {
-    List<DomainEvent> events =
-        fixture.events.stream().filter(event -> event.type().equals(type)).toList();
-    assertThat(events).as(type).hasSize(1);
-    return events.getFirst();
   }
 
   @SuppressWarnings("unchecked") // what is told is made of maps with names

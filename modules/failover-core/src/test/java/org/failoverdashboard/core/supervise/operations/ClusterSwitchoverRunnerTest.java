@@ -96,7 +96,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
     assertThat(fixture.repository.log).contains("refuse cluster-switchover");
     assertThat(fixture.eventTypes()).contains("incident.blocked");
     assertThat(fixture.events.getLast().reason()).isEqualTo("alpha unexpectedly accepts writes");
-    assertThat(fixture.repository.openIncidents).as("somebody has to see to it").hasSize(1);
+    assertThat(fixture.repository.openIncidents).as("an operator must resolve it").hasSize(1);
   }
 
   /** The region was away with the main cluster, and people helped themselves. */
@@ -132,9 +132,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
     execute(null);
 
     assertThat(patches).isEmpty();
-    assertThat(fixture.repository.openIncidents)
-        .as("whoever leads next ends the incident")
-        .hasSize(1);
+    assertThat(fixture.repository.openIncidents).as("the next leader ends the incident").hasSize(1);
   }
 
   /** This observer stood still between the record and the request. */

@@ -7,20 +7,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.ManagerStatus.Member;
-import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.ParallelExecutor;
-import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
-import org.failoverdashboard.core.supervise.Poolers;
-import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -80,23 +75,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
   }
 
   private ClusterSupervisor supervisor() {
-    SupervisorContext supervisorContext =
-        new SupervisorContext(
-            fixture,
-            fixture.repository,
-            fixture.repository,
-            fixture.servers,
-            parallelExecutor,
-            fixture.emitter(),
-            time,
-            StepTimeouts.DEFAULT,
-            this,
-            Poolers.NONE,
-            HookRunner.NONE,
-            SlotHandover.Factory.NONE,
-            Optional.empty(),
-            SupervisorContext.ErrorListener.NONE);
-    return fixture.supervisor(supervisorContext);
+    return fixture.supervisor(fixture.supervisorContext(parallelExecutor, time, this));
   }
 
   /** Its region was lost, and people promoted the standby cluster meanwhile. */
@@ -139,6 +118,14 @@ class ForwardedOperationRunnerTest implements ManagerClient {
             .writes("beta", 1100, 2)
             .streams("alpha", 1100, 2, "beta")
             .streams("gamma", 1100, 2, "beta");
+  }
+
+  private void promoteGamma() {
+    fixture.testCluster =
+        new TestCluster()
+            .writes("gamma", 1100, 2)
+            .streams("alpha", 1100, 2, "gamma")
+            .streams("beta", 1100, 2, "gamma");
   }
 
   @Test
@@ -190,13 +177,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
   void refusedOperationStaysRefusedEvenIfLeaderChanges() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary();
     response = new ManagerResponse(false, false, "gamma leads");
-    onRequest =
-        () ->
-            fixture.testCluster =
-                new TestCluster()
-                    .writes("gamma", 1100, 2)
-                    .streams("alpha", 1100, 2, "gamma")
-                    .streams("beta", 1100, 2, "gamma");
+    onRequest = this::promoteGamma;
 
     submitOperation(PendingOperation.Kind.FAILOVER);
 
@@ -350,13 +331,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
   @ValueSource(booleans = {true, false})
   void operationFailsIfAnotherNodeIsPromoted(boolean reportedAsDone) throws InterruptedException {
     response = new ManagerResponse(reportedAsDone, true, "any message");
-    onRequest =
-        () ->
-            fixture.testCluster =
-                new TestCluster()
-                    .writes("gamma", 1100, 2)
-                    .streams("alpha", 1100, 2, "gamma")
-                    .streams("beta", 1100, 2, "gamma");
+    onRequest = this::promoteGamma;
 
     submitOperation(PendingOperation.Kind.SWITCHOVER);
 
@@ -464,7 +439,6 @@ class ForwardedOperationRunnerTest implements ManagerClient {
   }
 
   private Map<String, Object> eventPayload(String type) {
-    assertThat(fixture.eventTypes()).containsOnlyOnce(type);
-    return fixture.events.get(fixture.eventTypes().indexOf(type)).payload();
+    return fixture.singleEvent(type).payload();
   }
 }

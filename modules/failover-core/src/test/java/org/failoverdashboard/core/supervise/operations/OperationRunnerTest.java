@@ -15,7 +15,6 @@ import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
-import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
@@ -95,7 +94,7 @@ class OperationRunnerTest {
   void refusesASwitchoverThatFailsReadiness() throws InterruptedException {
     fixture.servers.downNodes.clear();
     Finding finding =
-        new Finding("a-check", Severity.FORBIDS_SWITCHOVER, "alpha", "It fails.", "Mend it.", null);
+        new Finding("a-check", Severity.FORBIDS_SWITCHOVER, "alpha", "It fails.", "Fix it.", null);
     PreflightChecks preflightChecks =
         new PreflightChecks() {
           @Override
@@ -187,9 +186,7 @@ class OperationRunnerTest {
     fixture.servers.downNodes.clear();
     fixture.testCluster = TestCluster.healthy().readOnly("alpha", 1000, 1);
 
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.resume(interruptedClaim());
-    supervisor.evaluate();
+    fixture.resume(fixture.switchoverClaim("gamma"));
 
     assertThat(fixture.servers.log).containsExactly("release alpha");
     assertThat(fixture.repository.log).contains("abandoned").doesNotContain("publish gamma");
@@ -203,9 +200,7 @@ class OperationRunnerTest {
     fixture.repository.progress =
         new FailoverProgress(fixture.testCluster.node("gamma").id(), false, Map.of());
 
-    ClusterSupervisor supervisor = fixture.supervisor();
-    supervisor.resume(interruptedClaim());
-    supervisor.evaluate();
+    fixture.resume(fixture.switchoverClaim("gamma"));
 
     assertThat(fixture.servers.log).contains("promote gamma").doesNotContain("release alpha");
     assertThat(fixture.repository.log).contains("publish gamma", "completed");
@@ -222,7 +217,7 @@ class OperationRunnerTest {
         .containsExactly("adopt", "intend to fence alpha", "carry out adoption-ordered");
     assertThat(fixture.servers.log).containsExactly("fence alpha");
     assertThat(fixture.events.getFirst().type()).isEqualTo("cluster.primary_adopted");
-    assertThat(fixture.events.getFirst().actor()).isEqualTo(Actor.person("admin"));
+    assertThat(fixture.events.getFirst().actor()).isEqualTo(Actor.user("admin"));
   }
 
   /** Another one was promoted by hand meanwhile, and is silent: only a person knows who counts. */
@@ -319,11 +314,8 @@ class OperationRunnerTest {
     supervisor.evaluate();
 
     assertThat(fixture.repository.log).containsExactly("carry out lone-commits-ordered");
-    assertThat(
-            fixture.events.stream().filter(event -> event.type().equals("cluster.commits_alone")))
-        .singleElement()
-        .satisfies(event ->
-            assertThat(event.payload()).containsEntry("instead_of", "ANY 1 (alpha, beta, gamma)"));
+    assertThat(fixture.singleEvent("cluster.commits_alone").payload())
+        .containsEntry("instead_of", "ANY 1 (alpha, beta, gamma)");
   }
 
   private static TestCluster deadClusterAllowingLoss() {
@@ -349,20 +341,10 @@ class OperationRunnerTest {
         kind,
         fixture.testCluster.node(target).id(),
         overrides,
-        Actor.person("admin"),
+        Actor.user("admin"),
         "because",
         approved,
         null,
         null);
-  }
-
-  private FailoverClaim interruptedClaim() {
-    return new FailoverClaim(
-        new UUID(0, 7),
-        new UUID(0, 8),
-        8,
-        fixture.testCluster.topology(),
-        fixture.repository.ownToken,
-        fixture.testCluster.node("gamma").id());
   }
 }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -17,11 +16,7 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
-import org.failoverdashboard.core.plan.HookRunner;
-import org.failoverdashboard.core.plan.SlotHandover;
-import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
-import org.failoverdashboard.core.supervise.Poolers;
 import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.operations.ClusterSwitchover.Begun;
@@ -102,7 +97,7 @@ abstract class TwoClusters implements ManagerClient {
       DecisionOutcome requestedOutcome,
       ManagerStatus knownStatus,
       @Nullable Node target) {
-    throw new AssertionError("it is told by its configuration");
+    throw new AssertionError("this manager is controlled through its configuration");
   }
 
   @Override
@@ -156,21 +151,7 @@ abstract class TwoClusters implements ManagerClient {
   }
 
   SupervisorContext context() {
-    return new SupervisorContext(
-        fixture,
-        fixture.repository,
-        fixture.repository,
-        fixture.servers,
-        fixture,
-        fixture.emitter(),
-        time,
-        StepTimeouts.DEFAULT,
-        this,
-        Poolers.NONE,
-        HookRunner.NONE,
-        SlotHandover.Factory.NONE,
-        Optional.empty(),
-        SupervisorContext.ErrorListener.NONE);
+    return fixture.supervisorContext(fixture, time, this);
   }
 
   void execute(@Nullable Step recordedStep) throws InterruptedException {
@@ -186,7 +167,7 @@ abstract class TwoClusters implements ManagerClient {
             PendingOperation.Kind.SWITCHOVER,
             null,
             Set.of(),
-            Actor.person("admin"),
+            Actor.user("admin"),
             "why",
             false,
             new ClusterSwitchover(WEST, begun, overdue),
@@ -196,7 +177,6 @@ abstract class TwoClusters implements ManagerClient {
   }
 
   Map<String, Object> payloadOf(String type) {
-    assertThat(fixture.eventTypes()).containsOnlyOnce(type);
-    return fixture.events.get(fixture.eventTypes().indexOf(type)).payload();
+    return fixture.singleEvent(type).payload();
   }
 }

@@ -16,6 +16,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.domain.StandbyNameResolver;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.PreflightChecks;
@@ -25,7 +26,9 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations.Verification;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -131,12 +134,10 @@ class RejoinCoordinatorTest {
   void waitsOneSecondBeforeRejoining() throws FailoverLogException {
     addRejoinCandidate(false);
     rejoinCoordinator.reconcile();
-    fixture.advance(Duration.ofSeconds(1).minusNanos(1));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofSeconds(1).minusNanos(1));
     assertThat(startedRejoins).isEmpty();
 
-    fixture.advance(Duration.ofNanos(1));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofNanos(1));
     assertThat(startedRejoins).hasSize(1);
   }
 
@@ -148,7 +149,7 @@ class RejoinCoordinatorTest {
 
     rejoinCoordinator.reconcile();
 
-    Decision decision = snapshotFactory.snapshot(fixture.observed()).decide();
+    Decision decision = RuleTable.decide(snapshotFactory.snapshot(fixture.observed()));
     assertThat(decision.rule()).isEqualTo("unfenced-primary");
     assertThat(decision.reason()).startsWith("former primary alpha is running again but ");
   }
@@ -187,7 +188,7 @@ class RejoinCoordinatorTest {
             "the primary is read-only", failedOver().refuses("alpha").readOnly("beta", 1100, 2)),
         Arguments.of(
             "the primary is a standby", failedOver().refuses("alpha").streams("beta", 1100)),
-        Arguments.of("nobody is published", failedOver().refuses("alpha").withPrimary(null)));
+        Arguments.of("no primary is published", failedOver().refuses("alpha").withPrimary(null)));
   }
 
   @ParameterizedTest(name = "{0}")
@@ -219,16 +220,7 @@ class RejoinCoordinatorTest {
   /** A failover has begun or ended since it was seen, and may have cut it. */
   @Test
   void ignoresObservationsOfAnEarlierTerm() throws FailoverLogException {
-    fixture.repository.rejoinCandidates.add(
-        new RejoinCandidate(
-            new UUID(0, 7),
-            INCIDENT_ID,
-            fixture.testCluster.cluster().id(),
-            fixture.testCluster.cluster().term() + 1,
-            requireNonNull(fixture.testCluster.cluster().primary()),
-            fixture.testCluster.node("alpha").id(),
-            false,
-            false));
+    addCandidateOfTerm(new UUID(0, 7), INCIDENT_ID, fixture.testCluster.cluster().term() + 1);
 
     reconcileAfterDelay();
 
@@ -245,8 +237,7 @@ class RejoinCoordinatorTest {
     assertThat(fixture.events).isEmpty();
 
     snapshotFactory.failoverAbandoned(fixture.testCluster.cluster().id());
-    fixture.advance(Duration.ofSeconds(5));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofSeconds(5));
     assertThat(startedRejoins).hasSize(1);
   }
 
@@ -274,7 +265,7 @@ class RejoinCoordinatorTest {
     fixture.testCluster = failedOver().refuses("alpha");
     fixture.advance(Duration.ofHours(1));
     reconcileAfterDelay();
-    assertThat(startedRejoins).as("it is away again").hasSize(2);
+    assertThat(startedRejoins).as("it is unavailable again").hasSize(2);
 
     callbacks.getFirst().accept(new RejoinAction.Result(false, "stopped"));
     rejoinCoordinator.reconcile();
@@ -299,19 +290,16 @@ class RejoinCoordinatorTest {
     fixture.testCluster.standbyNames(awaitedStandby).writes("beta", 1100, 2);
     addRejoinCandidate(false);
     reconcileAfterDelay();
-    fixture.advance(Duration.ofHours(1));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofHours(1));
     assertThat(startedRejoins).as("one at a time").hasSize(1);
 
     completeLastRejoin(false);
     for (int doublings = 0; doublings < 32; doublings++) {
       long seconds = Math.min(5L << doublings, doublings < 30 ? maxSeconds : lateSeconds);
       int before = startedRejoins.size();
-      fixture.advance(Duration.ofSeconds(seconds).minusNanos(1));
-      rejoinCoordinator.reconcile();
+      reconcileAfter(Duration.ofSeconds(seconds).minusNanos(1));
       assertThat(startedRejoins).as("1 ns before %d s", seconds).hasSize(before);
-      fixture.advance(Duration.ofNanos(1));
-      rejoinCoordinator.reconcile();
+      reconcileAfter(Duration.ofNanos(1));
       assertThat(startedRejoins).as("after %d s", seconds).hasSize(before + 1);
       completeLastRejoin(false);
     }
@@ -329,13 +317,11 @@ class RejoinCoordinatorTest {
     completeLastRejoin(false);
     fixture.testCluster = failedOver().fails("alpha", startupFailure);
     rejoinCoordinator.reconcile();
-    fixture.advance(Duration.ofHours(1));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofHours(1));
     assertThat(startedRejoins).as("while it starts").hasSize(1);
 
     fixture.testCluster = failedOver().fails("alpha", FailureKind.TIMED_OUT);
-    fixture.advance(Duration.ofHours(1));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofHours(1));
     assertThat(startedRejoins).as("one answer was lost").hasSize(1);
 
     fixture.testCluster = failedOver().restarted("alpha").replaysLocalWal("alpha", 1050, 2);
@@ -343,8 +329,7 @@ class RejoinCoordinatorTest {
     assertThat(startedRejoins).as("while it replays").hasSize(1);
 
     fixture.testCluster = failedOver().fails("alpha", laterFailure);
-    fixture.advance(Duration.ofSeconds(5));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofSeconds(5));
     assertThat(startedRejoins).as("it did not come up").hasSize(2);
   }
 
@@ -356,9 +341,7 @@ class RejoinCoordinatorTest {
     reconcileAfterDelay();
     completeLastRejoin(true);
     fixture.testCluster = failedOver().restarted("alpha").streams("alpha", 1000, 1, "beta");
-    fixture.advance(Duration.ofMinutes(5));
-
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofMinutes(5));
 
     assertThat(startedRejoins).hasSize(1);
   }
@@ -389,9 +372,7 @@ class RejoinCoordinatorTest {
     reconcileAfterDelay();
     completeLastRejoin(true);
     fixture.testCluster = failedOver().restarted("alpha").streamsDelayed("alpha", 1000);
-    fixture.advance(Duration.ofSeconds(5));
-
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofSeconds(5));
 
     assertThat(startedRejoins).hasSize(2);
   }
@@ -406,8 +387,7 @@ class RejoinCoordinatorTest {
         failedOver().writes("gamma", 1200, 3).withPrimary("gamma").fails("alpha", STARTING_UP);
     fixture.repository.rejoinCandidates.clear();
     addRejoinCandidate(false);
-    fixture.advance(Duration.ofSeconds(5));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofSeconds(5));
 
     assertThat(startedRejoins).containsExactly("alpha follows beta", "alpha follows gamma");
   }
@@ -448,10 +428,9 @@ class RejoinCoordinatorTest {
   /** Somebody promoted beta by hand, or named it, and the rows of alpha are on alpha alone. */
   @Test
   void nodeFencedWithoutFailoverRequiresManualRejoin() throws FailoverLogException {
-    addFencedCandidate();
+    addCandidateOfTerm(null, null, fixture.testCluster.cluster().term());
     reconcileAfterDelay();
-    fixture.advance(Duration.ofHours(1));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofHours(1));
     assertThat(startedRejoins).isEmpty();
     assertThat(fixture.events.getFirst().reason())
         .contains("on host alpha", "save any rows that exist only there");
@@ -462,17 +441,13 @@ class RejoinCoordinatorTest {
     assertThat(fixture.events.getLast().reason()).isEqualTo("alpha streams as a standby again");
   }
 
-  private void addFencedCandidate() {
+  private void addCandidateOfTerm(@Nullable UUID failover, @Nullable UUID incident, long term) {
+    Cluster cluster = fixture.testCluster.cluster();
+    NodeId primary = requireNonNull(cluster.primary());
+    NodeId alpha = fixture.id("alpha");
     fixture.repository.rejoinCandidates.add(
         new RejoinCandidate(
-            null,
-            null,
-            fixture.testCluster.cluster().id(),
-            fixture.testCluster.cluster().term(),
-            requireNonNull(fixture.testCluster.cluster().primary()),
-            fixture.testCluster.node("alpha").id(),
-            false,
-            false));
+            failover, incident, cluster.id(), term, primary, alpha, false, false, false, false));
   }
 
   @Test
@@ -492,8 +467,7 @@ class RejoinCoordinatorTest {
     addRejoinCandidate(false);
     reconcileAfterDelay();
     callbacks.getLast().accept(new RejoinAction.Result(false, "no space left"));
-    fixture.advance(Duration.ofSeconds(5));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofSeconds(5));
     callbacks.getLast().accept(new RejoinAction.Result(true, "copied"));
 
     assertThat(fixture.events.stream().map(event -> event.type() + ": " + event.reason()))
@@ -607,9 +581,7 @@ class RejoinCoordinatorTest {
   void outageEndsWhenAnotherStandbyConfirmsWaitingCommits() throws FailoverLogException {
     addRejoinCandidate(true);
     fixture.testCluster = failedOver().refuses("alpha").sendsTo("beta", 1100, 2, "gamma", "sync");
-    fixture.advance(Duration.ofSeconds(5));
-
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofSeconds(5));
 
     assertThat(fixture.eventTypes())
         .containsExactly("incident.writable", "incident.streaming_again");
@@ -681,8 +653,7 @@ class RejoinCoordinatorTest {
     fixture.testCluster.refuses("gamma");
     completeLastRejoin(false);
 
-    fixture.advance(Duration.ofSeconds(5));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofSeconds(5));
 
     assertThat(startedRejoins).containsExactly("gamma follows beta", "gamma follows beta");
   }
@@ -717,8 +688,7 @@ class RejoinCoordinatorTest {
   void standbyWithUniqueRowsIsNotRebuiltAutomatically() throws FailoverLogException {
     fixture.testCluster = divergedCluster().refuses("alpha");
     reconcileAfterDelay();
-    fixture.advance(Duration.ofHours(1));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofHours(1));
     assertThat(startedRejoins).isEmpty();
     assertThat(fixture.repository.log).isEmpty();
 
@@ -795,16 +765,8 @@ class RejoinCoordinatorTest {
   @Test
   void queuesRejoinsBeyondTheLimit() throws FailoverLogException {
     RejoinCoordinator limited =
-        new RejoinCoordinator(
-            fixture.repository,
-            fixture,
-            fixture.repository,
-            snapshotFactory,
-            PreflightChecks.NONE,
-            Optional.of(this::begin),
-            1,
-            fixture.emitter(),
-            fixture);
+        fixture.rejoinCoordinator(
+            snapshotFactory, PreflightChecks.NONE, Optional.of(this::begin), 1);
     fixture.testCluster.refuses("gamma");
     addRejoinCandidate(false);
     fixture.addRejoinCandidate(INCIDENT_ID, fixture.testCluster.node("gamma").id(), true, false);
@@ -839,10 +801,14 @@ class RejoinCoordinatorTest {
         .withHistory("gamma", 1, "");
   }
 
+  private void reconcileAfter(Duration time) throws FailoverLogException {
+    fixture.advance(time);
+    rejoinCoordinator.reconcile();
+  }
+
   private void reconcileAfterDelay() throws FailoverLogException {
     rejoinCoordinator.reconcile();
-    fixture.advance(Duration.ofSeconds(1));
-    rejoinCoordinator.reconcile();
+    reconcileAfter(Duration.ofSeconds(1));
   }
 
   private static TestCluster failedOver() {
@@ -862,15 +828,6 @@ class RejoinCoordinatorTest {
   }
 
   private RejoinCoordinator createCoordinator(Optional<RejoinAction> rejoinAction) {
-    return new RejoinCoordinator(
-        fixture.repository,
-        fixture,
-        fixture.repository,
-        snapshotFactory,
-        PreflightChecks.NONE,
-        rejoinAction,
-        4,
-        fixture.emitter(),
-        fixture);
+    return fixture.rejoinCoordinator(snapshotFactory, PreflightChecks.NONE, rejoinAction, 4);
   }
 }

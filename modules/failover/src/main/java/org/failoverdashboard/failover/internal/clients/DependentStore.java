@@ -19,16 +19,15 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
-import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.core.api.ClusterDependents;
 import org.failoverdashboard.core.api.Dependent;
 import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.DependentService;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.jspecify.annotations.Nullable;
@@ -64,15 +63,15 @@ public final class DependentStore implements DependentService {
   }
 
   private final DataSource dataSource;
-  private final EventStore events;
+  private final AuditedDatabase audited;
   private final EventEmitter emitter;
   private final Map<ClusterId, Versioned> cached = new ConcurrentHashMap<>();
   private volatile boolean loaded;
 
   @Inject
-  public DependentStore(DataSource dataSource, EventStore events, EventEmitter emitter) {
+  public DependentStore(DataSource dataSource, AuditedDatabase audited, EventEmitter emitter) {
     this.dataSource = dataSource;
-    this.events = events;
+    this.audited = audited;
     this.emitter = emitter;
   }
 
@@ -147,13 +146,7 @@ public final class DependentStore implements DependentService {
                 actor,
                 validReason,
                 Map.of("id", id, "description", dependent.describe()));
-        Transactions.run(
-            dataSource,
-            connection -> {
-              remove(connection, cluster.id(), id);
-              events.append(connection, List.of(event));
-            });
-        emitter.publish(event);
+        audited.commit(connection -> remove(connection, cluster.id(), id), _ -> List.of(event));
         refresh();
       }
       return Optional.ofNullable(dependent);
@@ -162,7 +155,7 @@ public final class DependentStore implements DependentService {
     }
   }
 
-  private static void remove(Connection connection, ClusterId cluster, String id)
+  private static int remove(Connection connection, ClusterId cluster, String id)
       throws SQLException {
     Versioned stored =
         Sql.one(
@@ -170,7 +163,7 @@ public final class DependentStore implements DependentService {
             "select version, state::text from cluster_dependents where cluster_id = ? for update",
             row -> parse(row.getLong(1), row.getString(2)),
             cluster.value());
-    Sql.update(
+    return Sql.update(
         connection,
         WRITE_SQL,
         parameters(cluster, new Versioned(stored.version() + 1, stored.state().without(id))));

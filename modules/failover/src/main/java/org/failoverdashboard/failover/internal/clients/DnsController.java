@@ -57,10 +57,6 @@ final class DnsController {
     this.context = context;
   }
 
-  Dns dns() {
-    return dns;
-  }
-
   List<DnsStatus> status() {
     List<ClientProblem> problems = new ArrayList<>();
     String failure = error;

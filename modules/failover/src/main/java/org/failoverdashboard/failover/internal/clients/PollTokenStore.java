@@ -3,7 +3,6 @@ package org.failoverdashboard.failover.internal.clients;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import java.lang.System.Logger.Level;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -45,10 +44,7 @@ public final class PollTokenStore implements PollTokens {
   /** Reads the secret, which never changes, unless it is known. */
   public void load() throws SQLException {
     if (!isLoaded()) {
-      try (Connection connection = dataSource.getConnection()) {
-        secret =
-            Sql.one(connection, "select poll_secret from installation", row -> row.getString(1));
-      }
+      secret = Sql.one(dataSource, "select poll_secret from installation", row -> row.getString(1));
     }
   }
 

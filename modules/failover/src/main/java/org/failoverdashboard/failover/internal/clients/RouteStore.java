@@ -20,7 +20,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * client address.
  */
 @SingletonBean
-public final class RouteStore {
+public record RouteStore(DataSource dataSource, LeaderLease lease) {
   /** Covers two tests of the client address. */
   static final Duration CONFIRMATION_LIFETIME = Duration.ofSeconds(15);
 
@@ -32,14 +32,8 @@ public final class RouteStore {
    */
   record Route(NodeId primary, List<String> paused) {}
 
-  private final DataSource dataSource;
-  private final LeaderLease lease;
-
   @Inject
-  public RouteStore(DataSource dataSource, LeaderLease lease) {
-    this.dataSource = dataSource;
-    this.lease = lease;
-  }
+  public RouteStore {}
 
   /**
    * Whether this instance holds the lease and the node is the published primary. The cached

@@ -53,7 +53,13 @@ import org.jspecify.annotations.Nullable;
  * resumes it.
  */
 @SingletonBean
-public final class EmergencyFailoverService {
+public record EmergencyFailoverService(
+    EmergencyContext context,
+    EmergencyReconciler reconciler,
+    PreflightChecks readiness,
+    ManagerClient managers,
+    OwnershipStore ownership,
+    PeerViews peers) {
   /** Longer than the election of a control primary, after which a normal failover follows. */
   private static final Duration MIN_OUTAGE = Duration.ofSeconds(10);
 
@@ -61,28 +67,8 @@ public final class EmergencyFailoverService {
   private static final Set<String> OTHER_MANAGER_CHECKS =
       Set.of("watched-only", "managed-elsewhere");
 
-  private final EmergencyContext context;
-  private final EmergencyReconciler reconciler;
-  private final PreflightChecks readiness;
-  private final ManagerClient managers;
-  private final OwnershipStore ownership;
-  private final PeerViews peers;
-
   @Inject
-  EmergencyFailoverService(
-      EmergencyContext context,
-      EmergencyReconciler reconciler,
-      PreflightChecks readiness,
-      ManagerClient managers,
-      OwnershipStore ownership,
-      PeerViews peers) {
-    this.context = context;
-    this.reconciler = reconciler;
-    this.readiness = readiness;
-    this.managers = managers;
-    this.ownership = ownership;
-    this.peers = peers;
-  }
+  public EmergencyFailoverService {}
 
   /** Returns when the failover has ended. The caller must have checked the operator's authority. */
   public EmergencyResponse handle(EmergencyRequest request)
@@ -333,7 +319,7 @@ public final class EmergencyFailoverService {
 
   private ManualFailoverRequest manualRequest(EmergencyRequest request, Cluster cluster) {
     return new ManualFailoverRequest(
-        Actor.person(request.operator() + "@" + context.monitoring().instanceName()),
+        Actor.user(request.operator() + "@" + context.monitoring().instanceName()),
         request.reason().strip(),
         Optional.ofNullable(request.target()).flatMap(cluster::node).map(Node::id).orElse(null),
         request.overrides().stream()

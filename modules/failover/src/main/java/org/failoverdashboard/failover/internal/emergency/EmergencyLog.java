@@ -13,7 +13,6 @@ import org.failoverdashboard.core.domain.EmergencyRules;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLog;
 import org.failoverdashboard.core.plan.FailoverLogException;
-import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.plan.PromotionAssessment;
 import org.failoverdashboard.failover.internal.emergency.EmergencyRecord.Stage;
 import org.failoverdashboard.failover.internal.emergency.EmergencyRecord.Steps;
@@ -53,7 +52,7 @@ final class EmergencyLog implements FailoverLog {
   public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
       throws FailoverLogException {
     // A later attempt repeats the other steps, so it needs no record of them.
-    if (steps.containsKey(FailoverStep.LIFT) && entry.isPromotionPending()) {
+    if (steps.containsKey(FailoverStep.UNFENCE) && entry.isPromotionPending()) {
       save(entry.with(Stage.CANCELED));
     }
   }
@@ -115,11 +114,6 @@ final class EmergencyLog implements FailoverLog {
     } catch (FailoverLogException notCached) {
       return "";
     }
-  }
-
-  @Override
-  public FailoverProgress progress(FailoverClaim claim) {
-    return entry.progress();
   }
 
   @Override

@@ -113,7 +113,7 @@ final class EmergencyReconciler {
               "cluster.stray_primary_fenced",
               Actor.rule("stray-primary"),
               null,
-              node.name() + " came back as a primary: fenced, " + result.describe(),
+              node.name() + " returned as a primary: fenced, " + result.describe(),
               Map.of(
                   "node",
                   node.name(),

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,15 +51,13 @@ public final class HostAccessStore implements HostAccessService {
             host_keys = excluded.host_keys, updated_at = excluded.updated_at
       """;
 
-  private record StoredAccess(HostAccess access, Instant updatedAt) {}
-
   private final DataSource dataSource;
   private final SecretCipher cipher;
   private final AuditedDatabase audited;
   private final EventEmitter emitter;
   private final Time time;
   private String cachedVersion = "";
-  private volatile Map<NodeId, StoredAccess> cachedAccess = Map.of();
+  private volatile Map<NodeId, HostAccess> cachedAccess = Map.of();
   private volatile byte @Nullable [] encryptedKey;
 
   @Inject
@@ -84,17 +81,15 @@ public final class HostAccessStore implements HostAccessService {
       if (currentVersion.equals(cachedVersion)) {
         return;
       }
-      Map<NodeId, StoredAccess> accessByNode = new HashMap<>();
+      Map<NodeId, HostAccess> accessByNode = new HashMap<>();
       Sql.each(
           connection,
-          "select node_id, ssh_user, ssh_port, host_keys, updated_at from host_access",
+          "select node_id, ssh_user, ssh_port, host_keys from host_access",
           row ->
               accessByNode.put(
                   new NodeId(row.getObject(1, UUID.class)),
-                  new StoredAccess(
-                      new HostAccess(
-                          row.getString(2), row.getInt(3), row.getString(4).lines().toList()),
-                      row.getTimestamp(5).toInstant())));
+                  new HostAccess(
+                      row.getString(2), row.getInt(3), row.getString(4).lines().toList())));
       encryptedKey =
           Sql.first(connection, "select sealed_key from ssh_key", row -> row.getBytes(1));
       cachedAccess = Map.copyOf(accessByNode);
@@ -104,12 +99,7 @@ public final class HostAccessStore implements HostAccessService {
 
   @Override
   public Optional<HostAccess> find(Node node) {
-    return Optional.ofNullable(cachedAccess.get(node.id())).map(StoredAccess::access);
-  }
-
-  /** Returns when the access was last saved, even without a change. */
-  Optional<Instant> updateTime(Node node) {
-    return Optional.ofNullable(cachedAccess.get(node.id())).map(StoredAccess::updatedAt);
+    return Optional.ofNullable(cachedAccess.get(node.id()));
   }
 
   @Override

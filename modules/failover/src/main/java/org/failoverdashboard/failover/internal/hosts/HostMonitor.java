@@ -46,7 +46,6 @@ public final class HostMonitor {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(40);
   private static final Duration MAX_AGE = Duration.ofMinutes(15);
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(12);
-  private static final String SHARED_MEMORY_ERROR = "could not open shared memory segment";
   private static final int CONCURRENCY = 4;
   private static final int MAX_OUTPUT_BYTES = 200_000;
 
@@ -70,9 +69,6 @@ public final class HostMonitor {
   private final Map<ClusterId, Lock> checkLocks = new ConcurrentHashMap<>();
   private final Set<ClusterId> runningClusters = ConcurrentHashMap.newKeySet();
 
-  /** The hosts that a login would damage, each with the time of the setup that left it so. */
-  private final Map<NodeId, Instant> suspendedHosts = new ConcurrentHashMap<>();
-
   @Inject
   public HostMonitor(HostScript script, ThreadFactory threads, Time time) {
     this.script = script;
@@ -91,14 +87,6 @@ public final class HostMonitor {
     for (Node node : topology.nodes()) {
       if (!topology.access().containsKey(node)) {
         checks.add(HostCheck.notRun(node.name(), "no host access is set up"));
-      } else if (isSuspended(node)) {
-        checks.add(
-            new HostCheck(
-                node.name(),
-                Subject.SHARED_MEMORY,
-                "",
-                Status.FAILED,
-                "its shared memory was removed, so its host checks are suspended"));
       } else if (outcome.isEmpty()) {
         checks.add(HostCheck.notRun(node.name(), "the check is pending"));
       } else {
@@ -117,7 +105,6 @@ public final class HostMonitor {
     Set<ClusterId> ids = clusters.stream().map(it -> it.cluster().id()).collect(Collectors.toSet());
     outcomesByCluster.keySet().retainAll(ids);
     checkLocks.keySet().retainAll(ids);
-    clusters.forEach(cluster -> suspendDamagedHosts(cluster, List.of()));
     Map<ClusterId, Outcome> lastOutcomes = Map.copyOf(outcomesByCluster);
     clusters.stream()
         .filter(this::isCheckDue)
@@ -155,40 +142,13 @@ public final class HostMonitor {
                   .flatMap(List::stream)
                   .toList();
       outcomesByCluster.put(cluster.cluster().id(), new Outcome(topology, startNanos, checks));
-      suspendDamagedHosts(cluster, checks);
       return checks;
     } finally {
       lock.unlock();
     }
   }
 
-  /**
-   * With RemoveIPC, the logout after an older host script removes the server's shared memory. The
-   * next check would do so again after each restart.
-   */
-  private void suspendDamagedHosts(ClusterObservations cluster, List<HostCheck> checks) {
-    for (NodeObservations observations : cluster.nodes()) {
-      Node node = observations.node();
-      if (observations.failure().filter(it -> it.detail().contains(SHARED_MEMORY_ERROR)).isPresent()
-          || checks.stream()
-              .anyMatch(it ->
-                  it.peer().equals(node.name()) && it.detail().contains(SHARED_MEMORY_ERROR))) {
-        script.setupTime(node).ifPresent(it -> suspendedHosts.put(node.id(), it));
-      }
-    }
-  }
-
-  private boolean isSuspended(Node node) {
-    return script
-        .setupTime(node)
-        .filter(it -> it.equals(suspendedHosts.get(node.id())))
-        .isPresent();
-  }
-
   private List<HostCheck> checkHost(Node node, Topology topology) throws InterruptedException {
-    if (isSuspended(node)) {
-      return List.of(HostCheck.notRun(node.name(), "its host checks were suspended"));
-    }
     HostCheckReport report =
         new HostCheckReport(
             node,

@@ -1,7 +1,6 @@
 package org.failoverdashboard.failover.internal.hosts;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -15,9 +14,6 @@ import org.failoverdashboard.regions.api.inventory.Node;
 public interface HostScript {
   /** Returns how the host is reached; empty if it has not been set up. */
   Optional<HostAccess> access(Node node);
-
-  /** Returns when setup last ran for the host; empty if it has not been set up. */
-  Optional<Instant> setupTime(Node node);
 
   /**
    * @param action the action and its arguments

@@ -4,7 +4,6 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,11 +43,6 @@ public record SshHostScript(HostAccessStore store, Time time) implements HostScr
   @Override
   public Optional<HostAccess> access(Node node) {
     return store.find(node);
-  }
-
-  @Override
-  public Optional<Instant> setupTime(Node node) {
-    return store.updateTime(node);
   }
 
   @Override

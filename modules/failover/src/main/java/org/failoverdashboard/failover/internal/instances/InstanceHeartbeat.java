@@ -51,15 +51,15 @@ public final class InstanceHeartbeat implements InstanceRegistry {
   /** A lease holder has the form instance/run. */
   private static final String SELECT_SQL =
       """
-      select observer.run, observer.name, observer.started_at,
-             (extract(epoch from clock_timestamp() - observer.seen_at) * 1000)::bigint,
+      select instance.run, instance.name, instance.started_at,
+             (extract(epoch from clock_timestamp() - instance.seen_at) * 1000)::bigint,
              exists (
                select from lease
                where lease.name = ? and lease.expires_at > clock_timestamp()
-                 and regexp_replace(lease.holder, '/[^/]*$', '') = observer.name),
-             observer.region, observer.near_control_primary,
+                 and regexp_replace(lease.holder, '/[^/]*$', '') = instance.name),
+             instance.region, instance.near_control_primary,
              case when stalled_at > clock_timestamp() - interval '10 min' then stall_reason end
-      from observer order by observer.name, observer.started_at
+      from observer instance order by instance.name, instance.started_at
       """;
 
   private record Reading(List<RunningInstance> observers, long atNanos) {}

@@ -16,7 +16,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.secrets.Sha256;
 import org.failoverdashboard.common.text.ReasonValidator;
-import org.failoverdashboard.core.domain.RecordMaps;
+import org.failoverdashboard.core.api.RecordMaps;
 import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobStep;

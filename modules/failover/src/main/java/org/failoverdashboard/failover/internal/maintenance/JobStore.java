@@ -13,7 +13,7 @@ import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.core.domain.RecordMaps;
+import org.failoverdashboard.core.api.RecordMaps;
 import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
 import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;

@@ -32,7 +32,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
  * cannot delay a failover.
  */
 @SingletonBean
-public final class NodeInspector {
+public record NodeInspector(NodeConnections connections, ParallelExecutor executor) {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
@@ -65,14 +65,8 @@ public final class NodeInspector {
   private record FileSettings(
       boolean readable, Map<String, String> values, Map<String, String> errors) {}
 
-  private final NodeConnections connections;
-  private final ParallelExecutor executor;
-
   @Inject
-  public NodeInspector(NodeConnections connections, ParallelExecutor executor) {
-    this.connections = connections;
-    this.executor = executor;
-  }
+  public NodeInspector {}
 
   /** Returns a result for every node, by name in inventory order. */
   Map<String, Inspection> inspect(ClusterObservations observations) {

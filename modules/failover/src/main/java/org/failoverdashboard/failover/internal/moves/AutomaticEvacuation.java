@@ -134,14 +134,14 @@ public final class AutomaticEvacuation {
     return switch (row.member().state()) {
       case WAITING -> Optional.ofNullable(row.member().said());
       case MOVED -> Optional.of("a primary has returned to the region");
-      case LEFT -> {
+      case NOT_MOVED -> {
         AutomaticMoveStore.Attempts attempts = store.attempts(move, row);
         yield Optional.of(
             attempts.areExhausted()
                 ? attempts.rolledBack() + " switchovers of a cluster were rolled back"
                 : "a switchover has failed and will be retried");
       }
-      case MOVING, CAME_BACK -> Optional.empty();
+      case MOVING, RECOVERED -> Optional.empty();
     };
   }
 

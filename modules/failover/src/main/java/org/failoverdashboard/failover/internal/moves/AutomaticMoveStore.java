@@ -23,10 +23,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 public record AutomaticMoveStore(AuditedDatabase database, EventEmitter emitter) {
   private static final Actor ACTOR = Actor.rule("degraded-region");
 
-  /**
-   * Stores no override, because release 0.2.0 would apply it without the pause limit. A move that a
-   * user has paused or ended is not reopened.
-   */
+  /** A move that a user has paused or ended is not reopened. */
   private static final String OPEN_SQL =
       """
       insert into region_move (id, kind, place, regions, reason, ordered_kind, ordered_by,

@@ -291,7 +291,7 @@ public record DefaultRegionMoveService(
         .filter(last ->
             last.move().endedAt() == null
                 || last.rows().stream()
-                    .anyMatch(row -> row.member().state() == State.LEFT && !row.atHome()))
+                    .anyMatch(row -> row.member().state() == State.NOT_MOVED && !row.atHome()))
         .map(Stored::move)
         .map(last ->
             last.endedAt() == null
@@ -326,7 +326,7 @@ public record DefaultRegionMoveService(
     return switch (member.state()) {
       case WAITING, MOVING -> true;
       case MOVED -> endsAfter(failback.endedAt(), since) && endsAfter(member.endedAt(), since);
-      case LEFT, CAME_BACK -> false;
+      case NOT_MOVED, RECOVERED -> false;
     };
   }
 
@@ -467,7 +467,7 @@ public record DefaultRegionMoveService(
     }
     boolean retried = false;
     for (Row row : move.rows()) {
-      retried |= row.member().state() == State.LEFT && store.retry(move, row);
+      retried |= row.member().state() == State.NOT_MOVED && store.retry(move, row);
     }
     if (!retried && move.move().kind() == Kind.RETURN) {
       store.requireOpen(move.move().regions());

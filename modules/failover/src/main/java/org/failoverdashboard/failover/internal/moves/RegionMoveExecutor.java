@@ -231,9 +231,9 @@ public record RegionMoveExecutor(
   private boolean retryFailedClusters(Stored move) {
     boolean retryPending = false;
     for (Row row : move.rows()) {
-      if (row.member().state() == State.LEFT && move.isAutomatic()) {
+      if (row.member().state() == State.NOT_MOVED && move.isAutomatic()) {
         retryPending |= policy.retry(move, row);
-      } else if (row.member().state() == State.LEFT && row.attempt() % MAX_ATTEMPTS != 0) {
+      } else if (row.member().state() == State.NOT_MOVED && row.attempt() % MAX_ATTEMPTS != 0) {
         boolean movable = canMove(move.move(), row.home(), move.overrides());
         if (movable) {
           store.retry(move, row);

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores evacuations and failbacks in the control database. */
 @SingletonBean
-public final class RegionMoveStore {
+public record RegionMoveStore(AuditedDatabase database) {
   static final String ALL_CLAUSE = "order by id desc limit 100";
   static final String BY_ID_CLAUSE = "where id = ?";
   static final String BY_DEGRADATION_CLAUSE = "where degradation_id = ?";
@@ -279,12 +279,8 @@ public final class RegionMoveStore {
       """
           .replace("{places}", PLACEMENT_JOIN_SQL);
 
-  private final AuditedDatabase database;
-
   @Inject
-  public RegionMoveStore(AuditedDatabase database) {
-    this.database = database;
-  }
+  public RegionMoveStore {}
 
   /** A cluster to be moved, and the node that was its primary in the region. */
   record Home(ClusterId cluster, NodeId node) {
@@ -608,7 +604,7 @@ public final class RegionMoveStore {
     State now = memberState(row.getString("state"), row.getBoolean("there"));
     return new Member(
         row.getString("name"),
-        arrived == null ? now : arrived ? State.MOVED : State.LEFT,
+        arrived == null ? now : arrived ? State.MOVED : State.NOT_MOVED,
         row.getString("home_name"),
         row.getString("primary_name"),
         row.getObject("operation", UUID.class),
@@ -631,7 +627,7 @@ public final class RegionMoveStore {
       case "RUNNING" -> State.MOVING;
       case "WAITING" -> State.WAITING;
       case null -> atDestination ? State.MOVED : State.WAITING;
-      default -> atDestination ? State.MOVED : State.LEFT;
+      default -> atDestination ? State.MOVED : State.NOT_MOVED;
     };
   }
 

@@ -27,8 +27,8 @@ public final class Admission {
 
   /**
    * Serializes the requests of one cluster. The holder may wait for the event store, so the lock
-   * must not block a claim: {@code for key share} allows non-key updates. It blocks only {@code for
-   * update}, which the previous release uses for requests (PostgreSQL manual, 13.3.2).
+   * must not block a claim: {@code for key share} allows non-key updates. It blocks only the
+   * deletion or renaming of the cluster (PostgreSQL manual, 13.3.2).
    */
   static void lock(Connection connection, ClusterId cluster) throws SQLException {
     Sql.call(

@@ -16,7 +16,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Stores approvals and denials of operations in the control database. */
 @SingletonBean
-public final class ApprovalStore {
+public record ApprovalStore(AuditedDatabase database) {
   static final String PENDING_CONDITION =
       """
       operation.approval_until is not null and operation.answer is null
@@ -56,12 +56,8 @@ public final class ApprovalStore {
       returning operation.id, cluster.name
       """;
 
-  private final AuditedDatabase database;
-
   @Inject
-  public ApprovalStore(AuditedDatabase database) {
-    this.database = database;
-  }
+  public ApprovalStore {}
 
   /** The cluster and the accountable users of a request. */
   record Asked(ClusterId cluster, Set<String> responsible) {}

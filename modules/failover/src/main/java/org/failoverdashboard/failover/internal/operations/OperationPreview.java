@@ -109,12 +109,6 @@ public record OperationPreview(
    * Patroni may still refuse.
    */
   public Optional<String> obstacle(
-      ClusterObserved observed, Operation.Kind kind, @Nullable NodeId target) {
-    return obstacle(observed, kind, target, List.of());
-  }
-
-  /** Returns the obstacle that remains with these overrides. */
-  public Optional<String> obstacle(
       ClusterObserved observed,
       Operation.Kind kind,
       @Nullable NodeId target,

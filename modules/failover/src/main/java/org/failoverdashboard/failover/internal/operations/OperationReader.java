@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads operations with their results. A started operation shares its id with its failover. */
 @SingletonBean
-public final class OperationReader {
+public record OperationReader(AuditedDatabase database) {
   /** The only definition of an operation's state. Workflows join it to await their operations. */
   public static final String SELECT_SQL =
       """
@@ -105,12 +105,8 @@ public final class OperationReader {
 
   private record Outage(@Nullable Long expectedMs, @Nullable Long measuredMs) {}
 
-  private final AuditedDatabase database;
-
   @Inject
-  public OperationReader(AuditedDatabase database) {
-    this.database = database;
-  }
+  public OperationReader {}
 
   public Optional<Operation> operation(UUID id) {
     return queryOperations(SELECT_SQL + "where operation.id = ?", id).stream().findFirst();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores requested operations in the control database. */
 @SingletonBean
-public final class OperationStore {
+public record OperationStore(AuditedDatabase database) {
   /** An operation that has not started by then is never started. */
   static final Duration EXPIRY = Duration.ofSeconds(60);
 
@@ -69,12 +69,8 @@ public final class OperationStore {
     }
   }
 
-  private final AuditedDatabase database;
-
   @Inject
-  public OperationStore(AuditedDatabase database) {
-    this.database = database;
-  }
+  public OperationStore {}
 
   /**
    * Stores an operation and its events atomically. Returns the existing id for a repeated request.

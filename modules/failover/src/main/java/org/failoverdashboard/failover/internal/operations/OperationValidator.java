@@ -15,17 +15,12 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
-/** Validates an operation request and reports all violations at once. */
-public final class OperationValidator {
-  private final Set<String> overridableGuards;
-
-  /**
-   * @param overridableGuards the guards that a failover request may override
-   */
-  public OperationValidator(Set<String> overridableGuards) {
-    this.overridableGuards = overridableGuards;
-  }
-
+/**
+ * Validates an operation request and reports all violations at once.
+ *
+ * @param overridableGuards the guards that a failover request may override
+ */
+public record OperationValidator(Set<String> overridableGuards) {
   /**
    * A validated request.
    *

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores scheduled switchovers in the control database, whose clock decides when they are due. */
 @SingletonBean
-public final class ScheduledSwitchoverStore {
+public record ScheduledSwitchoverStore(AuditedDatabase database) {
   static final String BY_ID_CLAUSE = "where appointment.id = ?";
   static final String PENDING_CLAUSE = "where appointment.ended_at is null order by begins_at";
 
@@ -123,12 +123,8 @@ public final class ScheduledSwitchoverStore {
       where id = ? and coalesce(ended_as, 'TO_COME') = ?
       """;
 
-  private final AuditedDatabase database;
-
   @Inject
-  public ScheduledSwitchoverStore(AuditedDatabase database) {
-    this.database = database;
-  }
+  public ScheduledSwitchoverStore {}
 
   /** A switchover to store. */
   record Entry(

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.core.api.InstallationLayout;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.RunningInstance;
@@ -39,7 +40,7 @@ public final class DeploymentInspector {
     this.configuredRegion = configuredRegion;
   }
 
-  public DeploymentFacts facts() {
+  public DeploymentFacts facts(InstallationLayout layout) {
     List<RunningInstance> running = instances.all();
     Optional<String> controlRegion = configuredRegion.or(() -> ControlPlacement.detect(running));
     return new DeploymentFacts(
@@ -50,7 +51,8 @@ public final class DeploymentInspector {
             controlRegion
                 .flatMap(region -> ControlPlacement.betterRegion(region, running, primaryRegions()))
                 .orElse(null))
-        .withPeerViews(peers.all().stream().filter(it -> !it.unusable().isEmpty()).toList());
+        .withInstances(
+            layout, peers.all().stream().filter(it -> !it.unusable().isEmpty()).toList());
   }
 
   private List<String> primaryRegions() {

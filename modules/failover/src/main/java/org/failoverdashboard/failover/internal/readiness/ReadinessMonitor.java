@@ -108,7 +108,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    */
   private record Known(
       Cluster cluster,
-      Set<NodeId> away,
+      Set<NodeId> unavailable,
       List<String> problems,
       boolean whole,
       OwnershipResolver acts,
@@ -356,7 +356,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   private boolean hasNodeReturned(ClusterObserved observed) {
     Known before = known.get(clusterId(observed));
-    return before != null && !ServerInspector.unavailableNodes(observed).containsAll(before.away());
+    return before != null
+        && !ServerInspector.unavailableNodes(observed).containsAll(before.unavailable());
   }
 
   /** What was found in the middle of a switchover, say, is wrong once that is undone. */
@@ -708,12 +709,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
             snapshotProvider.apply(observed),
             deploymentFacts
                 .get()
-                .withClientProblems(problems)
                 .withHosts(hostFacts)
-                .withArchiveGaps(gaps)
-                .withDependents(remembered.entries())
-                .withReplayBacklogs(backlogs)
-                .withSafeguards(expected),
+                .withCluster(problems, gaps, remembered.entries(), backlogs, expected),
             ownership,
             time.now());
     Optional<Readiness> lastReadiness = latest(cluster.id());

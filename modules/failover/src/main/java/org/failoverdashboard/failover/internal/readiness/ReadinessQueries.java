@@ -342,7 +342,7 @@ final class ReadinessQueries {
    */
   private static final String ACCESS_RULES_SQL =
       """
-      select 'STREAMS_TO_NOBODY', '', '', '' where not exists (select from pg_hba_file_rules
+      select 'NO_REPLICATION_ENTRY', '', '', '' where not exists (select from pg_hba_file_rules
         where type like 'host%' and 'replication' = any (database) and auth_method <> 'reject'
           and address !~ '^(127[.]|::1$|localhost$|samehost$)')
       union all

@@ -4,7 +4,6 @@ import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,16 +12,15 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
-import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.readiness.Safeguard;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.SafeguardService;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
@@ -45,7 +43,7 @@ public final class SafeguardStore implements SafeguardService {
   private final ReadinessMonitor readiness;
   private final MonitoringService monitoring;
   private final Leadership leadership;
-  private final EventStore events;
+  private final AuditedDatabase audited;
   private final EventEmitter emitter;
   private volatile Map<ClusterId, Set<Safeguard>> cached = Map.of();
 
@@ -55,13 +53,13 @@ public final class SafeguardStore implements SafeguardService {
       ReadinessMonitor readiness,
       MonitoringService monitoring,
       Leadership leadership,
-      EventStore events,
+      AuditedDatabase audited,
       EventEmitter emitter) {
     this.dataSource = dataSource;
     this.readiness = readiness;
     this.monitoring = monitoring;
     this.leadership = leadership;
-    this.events = events;
+    this.audited = audited;
     this.emitter = emitter;
   }
 
@@ -133,23 +131,15 @@ public final class SafeguardStore implements SafeguardService {
     boolean reported =
         readiness.cached(cluster.id()).findings().stream()
             .anyMatch(it -> it.check().equals("archiving-stopped"));
+    if (!reported
+        || !audited.change(event, DELETE_SQL, Safeguard.ARCHIVING.name(), cluster.id().value())) {
+      throw new InventoryConflictException(
+          "",
+          "Cluster "
+              + cluster.name()
+              + " has no finding archiving-stopped, so there is nothing to accept.");
+    }
     try {
-      Transactions.run(
-          dataSource,
-          connection -> {
-            if (!reported
-                || Sql.update(
-                        connection, DELETE_SQL, Safeguard.ARCHIVING.name(), cluster.id().value())
-                    == 0) {
-              throw new InventoryConflictException(
-                  "",
-                  "Cluster "
-                      + cluster.name()
-                      + " has no finding archiving-stopped, so there is nothing to accept.");
-            }
-            events.append(connection, List.of(event));
-          });
-      emitter.publish(event);
       refresh();
     } catch (SQLException failure) {
       throw SqlErrors.translate(failure);

@@ -12,6 +12,7 @@ import java.util.UUID;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.supervise.FailoverRepository;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
 import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -20,8 +21,8 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what is recorded of failovers. */
-final class FailoverQueries {
+/** The part of the repository that needs no lease: past failovers and the rejoins after them. */
+abstract class FailoverQueries implements FailoverRepository {
   private static final String RUNNING_SQL =
       """
       select id, incident_id, cluster_id, term, target,
@@ -158,8 +159,8 @@ final class FailoverQueries {
       on conflict (node_id) do update set cause = excluded.cause, retry_requested = false
       """;
 
-  private final LeaseGuardedStatements statements;
-  private final Inventory inventory;
+  final LeaseGuardedStatements statements;
+  final Inventory inventory;
 
   FailoverQueries(LeaseGuardedStatements statements, Inventory inventory) {
     this.statements = statements;
@@ -192,16 +193,19 @@ final class FailoverQueries {
             targetNodeId == null ? null : new NodeId(targetNodeId)));
   }
 
-  Set<ClusterId> clustersFailingOver() throws FailoverLogException {
+  @Override
+  public Set<ClusterId> failingOver() throws FailoverLogException {
     return Set.copyOf(
         statements.read(FAILING_OVER_SQL, row -> new ClusterId(row.getObject(1, UUID.class))));
   }
 
-  Map<ClusterId, NodeId> promotingNodes() throws FailoverLogException {
+  @Override
+  public Map<ClusterId, NodeId> promoting() throws FailoverLogException {
     return readByCluster(PROMOTING_SQL, row -> new NodeId(row.getObject(2, UUID.class)));
   }
 
-  Map<ClusterId, Duration> timeSinceLastFailover() throws FailoverLogException {
+  @Override
+  public Map<ClusterId, Duration> timeSinceLastFailover() throws FailoverLogException {
     return readByCluster(
         SINCE_LAST_FAILOVER_SQL, row -> Duration.ofMillis(Math.max(0, row.getLong(2))));
   }
@@ -216,12 +220,15 @@ final class FailoverQueries {
     return valuesByCluster;
   }
 
-  Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException {
+  @Override
+  public Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException {
     return Set.copyOf(
         statements.read(AMBIGUOUS_TIMELINES_SQL, row -> row.getInt(1), cluster.value()));
   }
 
-  Set<NodeId> primariesReplacedOn(ClusterId cluster, int timeline) throws FailoverLogException {
+  @Override
+  public Set<NodeId> primariesReplacedOn(ClusterId cluster, int timeline)
+      throws FailoverLogException {
     return Set.copyOf(
         statements.read(
             REPLACED_ON_TIMELINE_SQL,
@@ -230,16 +237,19 @@ final class FailoverQueries {
             timeline));
   }
 
-  Set<Integer> losslessTimelines(ClusterId cluster) throws FailoverLogException {
+  @Override
+  public Set<Integer> losslessTimelines(ClusterId cluster) throws FailoverLogException {
     return Set.copyOf(
         statements.read(LOSSLESS_TIMELINES_SQL, row -> row.getInt(1), cluster.value()));
   }
 
-  boolean isRolledBack(ClusterId cluster, long term) throws FailoverLogException {
+  @Override
+  public boolean wasRolledBack(ClusterId cluster, long term) throws FailoverLogException {
     return !statements.read(ROLLED_BACK_SQL, row -> row.getInt(1), cluster.value(), term).isEmpty();
   }
 
-  List<RejoinCandidate> rejoinCandidates() throws FailoverLogException {
+  @Override
+  public List<RejoinCandidate> rejoinCandidates() throws FailoverLogException {
     return statements.read(
         REJOIN_CANDIDATES_SQL,
         row ->
@@ -256,11 +266,13 @@ final class FailoverQueries {
                 row.getBoolean(10)));
   }
 
-  void untrackFinished() throws FailoverLogException {
+  /** Excludes the failovers that affect nothing any more from the queries that run every second. */
+  public void untrackFinished() throws FailoverLogException {
     updateAnyRows(UNTRACK_SQL);
   }
 
-  boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {
+  @Override
+  public boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {
     UUID cluster = rejoinCandidate.cluster().value();
     UUID node = rejoinCandidate.node().value();
     if (rejoinCandidate.failover() == null) {
@@ -270,12 +282,14 @@ final class FailoverQueries {
     return updateAnyRows(sql, cluster, node, rejoinCandidate.failover(), node);
   }
 
-  boolean markCommitsResumed(UUID failoverId) throws FailoverLogException {
+  @Override
+  public boolean markCommitsResumed(UUID failoverId) throws FailoverLogException {
     return updateAnyRows(
         "update failover set awaits_standby = false where id = ? and awaits_standby", failoverId);
   }
 
-  List<RejoinFailure> rejoinFailures() throws FailoverLogException {
+  @Override
+  public List<RejoinFailure> rejoinFailures() throws FailoverLogException {
     return statements.read(
         "select node_id, cause, retry_requested from rejoin_failure",
         row ->
@@ -283,7 +297,8 @@ final class FailoverQueries {
                 new NodeId(row.getObject(1, UUID.class)), row.getString(2), row.getBoolean(3)));
   }
 
-  void recordRejoinFailure(NodeId node, @Nullable String cause) throws FailoverLogException {
+  @Override
+  public void recordRejoinFailure(NodeId node, @Nullable String cause) throws FailoverLogException {
     if (cause == null) {
       updateAnyRows("delete from rejoin_failure where node_id = ?", node.value());
     } else {

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.StoredNames;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.FailoverStep;
-import org.failoverdashboard.core.domain.RecordMaps;
+import org.failoverdashboard.core.api.RecordMaps;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
@@ -67,7 +68,7 @@ final class FailoverStepStore {
 
   /** After these steps, the former primary may acknowledge commits again. */
   private static final Set<FailoverStep> ROLLBACK_STEPS =
-      Set.of(FailoverStep.RESTORE, FailoverStep.LIFT, FailoverStep.RELEASE);
+      Set.of(FailoverStep.RESTORE, FailoverStep.UNFENCE, FailoverStep.RELEASE);
 
   private final LeaseGuardedStatements statements;
   private final FailoverRedoLog redo;
@@ -107,7 +108,7 @@ final class FailoverStepStore {
       rows.add(
           rowValues(
               claim,
-              FailoverStep.CUT,
+              FailoverStep.DETACH,
               node,
               encrypt(node.id().value(), upstreamEntry.getValue()),
               null));
@@ -126,7 +127,7 @@ final class FailoverStepStore {
           connection,
           IMPORT_SQL,
           failover,
-          FailoverStep.CUT.name(),
+          StoredNames.of(FailoverStep.DETACH),
           node,
           instanceName,
           ciphertext,
@@ -136,7 +137,7 @@ final class FailoverStepStore {
         connection,
         IMPORT_SQL,
         failover,
-        FailoverStep.FENCE.name(),
+        StoredNames.of(FailoverStep.FENCE),
         formerPrimary.value(),
         instanceName,
         null,
@@ -145,7 +146,7 @@ final class FailoverStepStore {
         connection,
         IMPORT_SQL,
         failover,
-        FailoverStep.PROMOTE.name(),
+        StoredNames.of(FailoverStep.PROMOTE),
         progress.promotingNode().orElseThrow().value(),
         instanceName,
         null,
@@ -168,7 +169,7 @@ final class FailoverStepStore {
       byte @Nullable [] upstream,
       @Nullable PromotionAssessment assessment) {
     return new @Nullable Object[] {
-      step.name(),
+      StoredNames.of(step),
       node.id().value(),
       instanceName,
       upstream,
@@ -209,7 +210,7 @@ final class FailoverStepStore {
     statements.update(
         INSERT_INTENT_SQL,
         token,
-        FailoverStep.CUT.name(),
+        StoredNames.of(FailoverStep.DETACH),
         placeholderId,
         instanceName,
         ciphertext,
@@ -261,7 +262,7 @@ final class FailoverStepStore {
     byte[] ciphertext = row.getBytes(3);
     String upstreamConninfo = ciphertext == null ? null : secretCipher.decrypt(node, ciphertext);
     return new Row(
-        FailoverStep.valueOf(row.getString(1)),
+        StoredNames.parse(FailoverStep.class, row.getString(1)),
         new NodeId(node),
         upstreamConninfo,
         parseAssessment(row.getString(4)));

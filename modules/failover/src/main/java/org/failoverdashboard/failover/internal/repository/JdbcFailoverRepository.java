@@ -5,13 +5,11 @@ import static org.failoverdashboard.failover.internal.repository.LeaseGuardedSta
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -26,15 +24,12 @@ import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.plan.PromotionAssessment;
-import org.failoverdashboard.core.supervise.FailoverRepository;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.operations.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
-import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
 import org.failoverdashboard.failover.internal.instances.StatementBatcher;
 import org.failoverdashboard.failover.internal.operations.DefaultSwitchoverScheduler;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
-import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -44,8 +39,8 @@ import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.jspecify.annotations.Nullable;
 
 /** Stores terms and failovers in the control database through JDBC. */
-public final class JdbcFailoverRepository
-    implements FailoverRepository, DefaultSwitchoverScheduler.StartedOperations {
+public final class JdbcFailoverRepository extends FailoverQueries
+    implements DefaultSwitchoverScheduler.StartedOperations {
   /**
    * Does not wait for a standby. No server is changed before an intent is committed, and that
    * commit replicates the claim too.
@@ -179,15 +174,12 @@ public final class JdbcFailoverRepository
   private static final String ENDED_MESSAGE =
       "another instance has ended or taken over the failover";
 
-  private final LeaseGuardedStatements statements;
   private final FailoverRedoLog redo;
   private final FailoverStepStore steps;
   private final StandbyUpstreamStore upstreams;
-  private final FailoverQueries queries;
   private final OpenIncidentStore incidents;
   private final String instanceName;
   private final PendingOperationStore pendingOperations;
-  private final Inventory inventory;
   private final Consumer<Cluster> onRecovered;
 
   /**
@@ -202,15 +194,13 @@ public final class JdbcFailoverRepository
       String instanceName,
       Consumer<Cluster> onRecovered,
       StatementBatcher batcher) {
+    super(new LeaseGuardedStatements(database, batcher, leaseHolder), inventory);
     this.onRecovered = onRecovered;
-    this.statements = new LeaseGuardedStatements(database, batcher, leaseHolder);
     this.redo = new FailoverRedoLog(statements, instanceName);
     this.steps = new FailoverStepStore(statements, redo, secretCipher, instanceName);
     this.upstreams = new StandbyUpstreamStore(database, secretCipher);
-    this.queries = new FailoverQueries(statements, inventory);
     this.incidents = new OpenIncidentStore(statements);
     this.pendingOperations = new PendingOperationStore(statements);
-    this.inventory = inventory;
     this.instanceName = instanceName;
   }
 
@@ -440,32 +430,6 @@ public final class JdbcFailoverRepository
         LeftoverCascadeQuery.INSTANCE, cluster.value(), replacedNode.value(), standby.value());
   }
 
-  /** Excludes the failovers that affect nothing any more from the queries that run every second. */
-  public void untrackFinished() throws FailoverLogException {
-    queries.untrackFinished();
-  }
-
-  @Override
-  public Set<NodeId> primariesReplacedOn(ClusterId cluster, int timeline)
-      throws FailoverLogException {
-    return queries.primariesReplacedOn(cluster, timeline);
-  }
-
-  @Override
-  public Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException {
-    return queries.ambiguousTimelines(cluster);
-  }
-
-  @Override
-  public Set<Integer> losslessTimelines(ClusterId cluster) throws FailoverLogException {
-    return queries.losslessTimelines(cluster);
-  }
-
-  @Override
-  public boolean wasRolledBack(ClusterId cluster, long term) throws FailoverLogException {
-    return queries.isRolledBack(cluster, term);
-  }
-
   private static String termConflictMessage(Cluster cluster) {
     return "term "
         + cluster.term()
@@ -554,7 +518,7 @@ public final class JdbcFailoverRepository
   @Override
   public List<FailoverClaim> running(long token) throws FailoverLogException {
     redo.restoreFailovers(token).forEach(this::applyRestored);
-    return queries.runningClaims(token);
+    return runningClaims(token);
   }
 
   /** Within a term the inventory may have gone back to the old primary with the database. */
@@ -571,16 +535,6 @@ public final class JdbcFailoverRepository
   }
 
   @Override
-  public Set<ClusterId> failingOver() throws FailoverLogException {
-    return queries.clustersFailingOver();
-  }
-
-  @Override
-  public Map<ClusterId, NodeId> promoting() throws FailoverLogException {
-    return queries.promotingNodes();
-  }
-
-  @Override
   public void openIncident(RecordedIncident incident) throws FailoverLogException {
     incidents.recordOpened(incident);
   }
@@ -593,36 +547,6 @@ public final class JdbcFailoverRepository
   @Override
   public List<RecordedIncident> openIncidents() throws FailoverLogException {
     return incidents.openIncidents();
-  }
-
-  @Override
-  public Map<ClusterId, Duration> timeSinceLastFailover() throws FailoverLogException {
-    return queries.timeSinceLastFailover();
-  }
-
-  @Override
-  public List<RejoinCandidate> rejoinCandidates() throws FailoverLogException {
-    return queries.rejoinCandidates();
-  }
-
-  @Override
-  public boolean markCommitsResumed(UUID failoverId) throws FailoverLogException {
-    return queries.markCommitsResumed(failoverId);
-  }
-
-  @Override
-  public boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {
-    return queries.markRejoined(rejoinCandidate);
-  }
-
-  @Override
-  public List<RejoinFailure> rejoinFailures() throws FailoverLogException {
-    return queries.rejoinFailures();
-  }
-
-  @Override
-  public void recordRejoinFailure(NodeId node, @Nullable String cause) throws FailoverLogException {
-    queries.recordRejoinFailure(node, cause);
   }
 
   /** Checks that a secret key is available to encrypt upstreams. Needs no lease. */

@@ -10,7 +10,7 @@ import org.failoverdashboard.failover.internal.instances.StatementBatcher;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Stores the open incidents in the control database. */
-final class OpenIncidentStore {
+record OpenIncidentStore(LeaseGuardedStatements statements) {
   private static final String INSERT_INCIDENT_SQL =
       """
       insert into open_incident (cluster_id, incident_id, primary_name)
@@ -36,12 +36,6 @@ final class OpenIncidentStore {
                           row.getObject(1, UUID.class),
                           new ClusterId(row.getObject(2, UUID.class)),
                           row.getString(3))));
-
-  private final LeaseGuardedStatements statements;
-
-  OpenIncidentStore(LeaseGuardedStatements statements) {
-    this.statements = statements;
-  }
 
   void recordOpened(RecordedIncident incident) throws FailoverLogException {
     statements.updateWithoutLease(

@@ -75,7 +75,7 @@ public final class PendingOperationStore {
 
   /**
    * An operation's deadline. It is extended while Patroni's response is awaited, and unlimited once
-   * a switchover to another cluster has started. Older releases use the plain expiry.
+   * a switchover to another cluster has started.
    */
   public static final String DEADLINE_SQL =
       """

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Removes the role, database and subscription settings that bypass the {@link ConfigurationFence}
  * of a replaced primary. Only a rejoin reverts these catalog changes.
  */
-final class CatalogFence {
+record CatalogFence(NodeSql sql) {
   /** Selects command-line settings that bypass the fence and override {@code ALTER SYSTEM}. */
   static final String BYPASSING_AT_START_SQL =
       "select name from (%s) started where setting in ('off', 'local')"
@@ -66,12 +66,6 @@ final class CatalogFence {
     String describe() {
       return database == null ? statement : statement + " in database " + database;
     }
-  }
-
-  private final NodeSql sql;
-
-  CatalogFence(NodeSql sql) {
-    this.sql = sql;
   }
 
   /**

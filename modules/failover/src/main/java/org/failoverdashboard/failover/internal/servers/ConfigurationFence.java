@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * stopping the server prevents that. New connections stay allowed, because libpq would not try the
  * next host after a rejection (fe-connect.c, {@code PQconnectPoll}).
  */
-final class ConfigurationFence {
+record ConfigurationFence(NodeSql sql) {
   /** The levels at which a commit waits for standbys (PostgreSQL manual, 19.5.1). */
   private static final Set<String> SYNCHRONOUS_LEVELS =
       Set.of("on", "remote_apply", "remote_write");
@@ -138,12 +138,6 @@ final class ConfigurationFence {
 
   private static final String STANDBY_NAMES_SQL =
       "select current_setting('synchronous_standby_names')";
-
-  private final NodeSql sql;
-
-  ConfigurationFence(NodeSql sql) {
-    this.sql = sql;
-  }
 
   /** Returns how many sessions were ended, once the fence is in force. Safe to repeat. */
   int apply(Node node) throws NodeOperationException {

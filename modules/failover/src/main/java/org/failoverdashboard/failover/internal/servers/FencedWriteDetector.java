@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Finds and terminates sessions that write on a fenced server, and detects commits that bypassed
  * the {@link ConfigurationFence}. {@link FenceMonitor} schedules the checks.
  */
-final class FencedWriteDetector {
+record FencedWriteDetector(NodeSql sql) {
   /** A counter of autovacuum activity, which also commits. Requires version 16. */
   private static final String AUTOVACUUM_HITS_SQL =
       "(select sum(hits) from pg_stat_io where backend_type = 'autovacuum worker')";
@@ -106,12 +106,6 @@ final class FencedWriteDetector {
     boolean isSuspected() {
       return !acknowledged && look != null && look.suspected();
     }
-  }
-
-  private final NodeSql sql;
-
-  FencedWriteDetector(NodeSql sql) {
-    this.sql = sql;
   }
 
   /**

@@ -23,7 +23,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the physical replication slots of servers. */
-public final class JdbcReplicationSlots implements ReplicationSlotReconciler.SlotAccess {
+public record JdbcReplicationSlots(NodeSql sql) implements ReplicationSlotReconciler.SlotAccess {
   /**
    * Reads the WAL positions and replication settings. {@code pg_settings} omits {@code
    * primary_conninfo} without the privilege to read it.
@@ -138,12 +138,6 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
       select pg_create_physical_replication_slot(slot_name, true) from dropped
       where done is not null
       """;
-
-  private final NodeSql sql;
-
-  public JdbcReplicationSlots(NodeSql sql) {
-    this.sql = sql;
-  }
 
   @Override
   public ServerSlotState read(Node node) throws NodeOperationException {

@@ -26,7 +26,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.postgresql.util.PSQLException;
 
 /** Reads, repoints and restores the {@code primary_conninfo} of standbys. */
-final class PrimaryConninfoEditor {
+record PrimaryConninfoEditor(NodeSql sql, WalReceiverControl walReceiverControl, Time time) {
   private static final Logger LOG = System.getLogger(PrimaryConninfoEditor.class.getName());
 
   /**
@@ -95,16 +95,6 @@ final class PrimaryConninfoEditor {
         from pg_replication_slots join pg_stat_activity on pid = active_pid
         where slot_name = '%s'), '')
       """;
-
-  private final NodeSql sql;
-  private final WalReceiverControl walReceiverControl;
-  private final Time time;
-
-  PrimaryConninfoEditor(NodeSql sql, WalReceiverControl walReceiverControl, Time time) {
-    this.walReceiverControl = walReceiverControl;
-    this.sql = sql;
-    this.time = time;
-  }
 
   /** Rejects an unparsable upstream, which could not be repointed after the detach. */
   NodeOperations.Upstream upstream(Node standby) throws NodeOperationException {

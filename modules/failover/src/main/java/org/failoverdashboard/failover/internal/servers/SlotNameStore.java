@@ -16,7 +16,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Stores each node's last known replication slot name in the control database. */
 @SingletonBean
-public final class SlotNameStore implements ReplicationSlotReconciler.SlotNames {
+public record SlotNameStore(DataSource database) implements ReplicationSlotReconciler.SlotNames {
   private static final String UPSERT_SLOT_NAME_SQL =
       """
       with used as (select id, cluster_id, ?::text as slot_name from node where id = ?),
@@ -33,12 +33,8 @@ public final class SlotNameStore implements ReplicationSlotReconciler.SlotNames 
       except select cluster_id, slot_name from node_slot join node on node.id = node_id
       """;
 
-  private final DataSource database;
-
   @Inject
-  public SlotNameStore(DataSource database) {
-    this.database = database;
-  }
+  public SlotNameStore {}
 
   @Override
   public Map<NodeId, String> read() throws SQLException {

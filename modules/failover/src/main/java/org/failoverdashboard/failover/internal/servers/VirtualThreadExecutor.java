@@ -14,13 +14,9 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Runs a task on several nodes in parallel, with one virtual thread per node. */
 @SingletonBean
-public final class VirtualThreadExecutor implements ParallelExecutor {
-  private final ThreadFactory threads;
-
+public record VirtualThreadExecutor(ThreadFactory threads) implements ParallelExecutor {
   @Inject
-  public VirtualThreadExecutor(ThreadFactory threads) {
-    this.threads = threads;
-  }
+  public VirtualThreadExecutor {}
 
   @Override
   public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {

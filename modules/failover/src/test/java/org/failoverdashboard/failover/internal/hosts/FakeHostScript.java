@@ -2,7 +2,6 @@ package org.failoverdashboard.failover.internal.hosts;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,17 +16,6 @@ import org.jspecify.annotations.Nullable;
 /** A host script with a fixed response. No node has host access until a response is set. */
 public final class FakeHostScript implements HostScript {
   private volatile CommandRunner.@Nullable Result response;
-
-  private volatile Instant setupTime = Instant.EPOCH;
-
-  public void repeatSetup() {
-    setupTime = setupTime.plusSeconds(1);
-  }
-
-  @Override
-  public Optional<Instant> setupTime(Node node) {
-    return access(node).map(_ -> setupTime);
-  }
 
   public void respond(int exitCode, String output) {
     response = new CommandRunner.Result(exitCode, "exited", Duration.ZERO, output);

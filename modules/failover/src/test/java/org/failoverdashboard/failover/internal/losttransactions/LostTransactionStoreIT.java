@@ -19,14 +19,13 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.failover.api.LostRowsSql;
 import org.failoverdashboard.failover.api.LostTransactionReport;
+import org.failoverdashboard.failover.internal.Clusters;
 import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.fixtures.ControlPostgres;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.failoverdashboard.regions.standalone.SecretTools;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LostTransactionStoreIT {
   private static final UUID ID = new UUID(0, 1);
   private static final String TABLE_ID = "old-1663-5-9";
-  private static final Actor ADMIN = Actor.person("admin");
+  private static final Actor ADMIN = Actor.user("admin");
   private static final String LOSSLESS_FAILOVER_SQL =
       """
       insert into failover (id, incident_id, cluster_id, term, state, rule, reason, old_primary,
@@ -177,9 +176,7 @@ class LostTransactionStoreIT {
 
   private static RejoinAction.Request rejoinRequest() {
     Node node = NodeFixtures.node(ID, "old", "here", new HostPort("old.example", 5432));
-    Cluster cluster =
-        new Cluster(
-            new ClusterId(ID), "orders", Policy.FASTEST, List.of(node), 1, node.id(), false, 0);
+    Cluster cluster = Clusters.orders(ID, List.of(node));
     return new RejoinAction.Request(cluster, node, node, "old", ID, true);
   }
 }

@@ -3,62 +3,39 @@ package org.failoverdashboard.failover.internal.moves;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.plan.PauseLimit;
-import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.internal.Batchers;
-import org.failoverdashboard.failover.internal.network.DegradationMonitor;
-import org.failoverdashboard.failover.internal.network.DegradationStore;
-import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
 import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
 import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
-import org.failoverdashboard.monitoring.api.links.LinkHealth;
-import org.failoverdashboard.monitoring.api.links.LinkSample;
 import org.failoverdashboard.monitoring.api.links.NetworkFault;
-import org.failoverdashboard.monitoring.api.links.RecoveryStatus;
-import org.failoverdashboard.monitoring.api.links.RegionLink;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records degradations and submits their switchovers in a real control database. */
 @Tag("regions")
-class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
+class AutomaticEvacuationIT extends DegradedLinks {
   private static final FaultLocation REGION = FaultLocation.region("eu");
 
-  private final List<DomainEvent> events = new ArrayList<>();
-  private List<NetworkFault> faults;
-  private boolean destinationHealthy;
-  private DegradationMonitor monitor;
-
   @BeforeEach
-  void reset() throws SQLException {
-    execute("truncate degradation");
-    events.clear();
+  void reset() {
     destinationHealthy = true;
     evacuateAfter = Duration.ofMinutes(1);
-    startLeader();
+    startLeader(executor.policy());
   }
 
   @Test
@@ -66,7 +43,7 @@ class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
     measure(REGION, true, 4);
     assertThat(events).isEmpty();
     pass(6);
-    startLeader();
+    startLeader(executor.policy());
     faults = List.of();
     pass(30);
     measure(REGION, true, 20);
@@ -87,7 +64,7 @@ class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
     measure(REGION, true, 60);
     assertThat(submitted()).isEmpty();
     pass(20);
-    startLeader();
+    startLeader(executor.policy());
     pass(20);
     assertThat(submitted()).hasSize(1);
     completeSwitchovers();
@@ -319,20 +296,6 @@ class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
     }
   }
 
-  private void startLeader() {
-    UuidV7 ids = new UuidV7(new SystemTime(), new SecureRandom());
-    AuditedDatabase recording =
-        new AuditedDatabase(database, (_, _) -> {}, new EventEmitter(events::add, ids, time));
-    monitor =
-        new DegradationMonitor(
-            this,
-            new DegradationStore(recording, ids, moves.monitoring(), time),
-            executor.policy(),
-            moves.monitoring(),
-            executor.leadership(),
-            time);
-  }
-
   private void measure(FaultLocation location, boolean ongoing, int seconds) throws SQLException {
     faults =
         List.of(
@@ -359,35 +322,5 @@ class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
 
   private String action() {
     return monitor.current().getFirst().degradation().action();
-  }
-
-  @Override
-  public List<NetworkFault> faults(Set<FaultLocation> reported) {
-    return faults;
-  }
-
-  @Override
-  public boolean isHealthyDestination(FaultLocation node, String degradedRegion) {
-    return destinationHealthy;
-  }
-
-  @Override
-  public RecoveryStatus recoveryStatus(FaultLocation location) {
-    return RecoveryStatus.RECOVERED;
-  }
-
-  @Override
-  public List<RegionLink> links() {
-    return List.of();
-  }
-
-  @Override
-  public Map<List<String>, List<LinkSample>> history(Instant from, Duration step) {
-    return Map.of();
-  }
-
-  @Override
-  public Optional<Duration> commitLatency(ClusterId cluster) {
-    return Optional.empty();
   }
 }

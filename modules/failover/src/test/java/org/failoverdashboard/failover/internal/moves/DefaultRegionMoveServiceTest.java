@@ -75,7 +75,9 @@ class DefaultRegionMoveServiceTest {
         .containsExactly(foreignCluster, localCluster);
     assertThat(
             evacuatedClusters(
-                ukEvacuation, euEvacuation, move(Kind.RETURN, 3, "eu", State.LEFT, foreignCluster)))
+                ukEvacuation,
+                euEvacuation,
+                move(Kind.RETURN, 3, "eu", State.NOT_MOVED, foreignCluster)))
         .as("it did not arrive")
         .containsExactly(foreignCluster, localCluster);
     assertThat(
@@ -139,7 +141,7 @@ class DefaultRegionMoveServiceTest {
   @Test
   void failbackSkipsClusterThatWasNeverMoved() {
     Home localCluster = home(1);
-    Stored ukEvacuation = move(Kind.EVACUATE, 1, "uk", State.LEFT, localCluster);
+    Stored ukEvacuation = move(Kind.EVACUATE, 1, "uk", State.NOT_MOVED, localCluster);
     Row unmovedRow =
         new Row(
             localCluster, 0, true, false, false, false, ukEvacuation.rows().getFirst().member());
@@ -208,7 +210,7 @@ class DefaultRegionMoveServiceTest {
             regions.getFirst(),
             regions,
             "",
-            Actor.person("ann"),
+            Actor.user("ann"),
             Instant.EPOCH.plusSeconds(second),
             Progress.DONE,
             false,
@@ -223,7 +225,7 @@ class DefaultRegionMoveServiceTest {
 
   private static Member member(int position, long durationMillis) {
     return member(
-        position, durationMillis < 0 ? State.LEFT : State.MOVED, Math.abs(durationMillis));
+        position, durationMillis < 0 ? State.NOT_MOVED : State.MOVED, Math.abs(durationMillis));
   }
 
   private static Member member(int position, State state, long durationMillis) {

@@ -19,11 +19,7 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.UuidV7;
-import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.api.ManagerStatus;
-import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.supervise.PreflightChecks;
-import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
@@ -32,10 +28,8 @@ import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.RegionMoveService.ClusterMovePreview;
-import org.failoverdashboard.failover.internal.Batchers;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.PassingTime;
-import org.failoverdashboard.failover.internal.instances.JdbcVoteStore;
 import org.failoverdashboard.failover.internal.operations.DefaultOperationService;
 import org.failoverdashboard.failover.internal.operations.OperationPreview;
 import org.failoverdashboard.failover.internal.operations.OperationReader;
@@ -43,7 +37,6 @@ import org.failoverdashboard.failover.internal.operations.OperationStore;
 import org.failoverdashboard.failover.internal.operations.OperationValidator;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.NodeFixtures;
-import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -213,28 +206,20 @@ abstract class MovedClusters extends ThreeClusters {
     Inventory inventory = new Known();
     FakeLeaderInstance monitoring =
         () -> IntStream.rangeClosed(1, 3).mapToObj(this::observe).toList();
-    MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
     SnapshotFactory snapshotFactory =
-        new SnapshotFactory(
-            monitoring,
-            new ReadyDatabase(),
-            monitoring,
-            new JdbcVoteStore(database, Batchers.on(database), "here"),
-            new FailoverCircuitBreaker(
-                massFailures, inventory::regions, monitoring, emitter, ANN, time),
-            time);
+        monitoring.snapshotFactory(database, monitoring, inventory::regions, emitter, time);
     operations =
         new DefaultOperationService(
             inventory,
             new OperationValidator(Set.of()),
             (_, _, _, _) -> {
-              throw new AssertionError("no second person has to agree");
+              throw new AssertionError("no approval is required");
             },
             new OperationStore(audited),
             new OperationReader(audited),
             emitter,
             () -> {});
-    ManagerClient manager = new Away();
+    ManagerClient manager = patroniClusters::contains;
     OperationPreview preview =
         new OperationPreview(monitoring, snapshotFactory, PreflightChecks.NONE, manager);
     moves =
@@ -316,28 +301,6 @@ abstract class MovedClusters extends ThreeClusters {
   private Observation observation(Node node, ProbeResult result) {
     return new Observation(
         node.id(), "here", Instant.EPOCH, time.elapsed.minusMillis(10).toNanos(), result);
-  }
-
-  /** It decides about some clusters, and does not answer. */
-  private final class Away implements ManagerClient {
-    @Override
-    public boolean manages(ClusterId cluster) {
-      return patroniClusters.contains(cluster);
-    }
-
-    @Override
-    public ManagerStatus status(Cluster cluster) {
-      return ManagerStatus.unresponsive("it is away");
-    }
-
-    @Override
-    public ManagerResponse changeLeader(
-        Cluster cluster,
-        DecisionOutcome requestedOutcome,
-        ManagerStatus knownStatus,
-        @Nullable Node target) {
-      throw new AssertionError("nothing is carried out here");
-    }
   }
 
   private final class Known extends FixedInventory {

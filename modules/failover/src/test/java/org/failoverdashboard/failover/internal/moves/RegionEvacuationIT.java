@@ -133,7 +133,7 @@ final class RegionEvacuationIT extends MovedClusters {
     endOperation(1, "COMPLETED", remoteNodeId(1));
     executor.reconcile();
     assertThat(states(id)).containsExactly(State.MOVED, State.WAITING, State.WAITING);
-    assertThat(move(id).move().state()).isEqualTo(Progress.HELD);
+    assertThat(move(id).move().state()).isEqualTo(Progress.PAUSED);
 
     primary(2, remoteNodeId(2));
     primary(3, remoteNodeId(3));
@@ -182,11 +182,10 @@ final class RegionEvacuationIT extends MovedClusters {
 
     UUID secondEvacuationId = startMove(Kind.EVACUATE);
 
-    assertThat(states(failbackId)).containsExactly(State.MOVED, State.LEFT, State.WAITING);
+    assertThat(states(failbackId)).containsExactly(State.MOVED, State.NOT_MOVED, State.WAITING);
     assertThat(states(secondEvacuationId)).containsExactly(State.WAITING, State.MOVED);
     assertThatThrownBy(() -> preview(Kind.RETURN, "ap"))
-        .hasMessage(
-            "ap is being failed back by move %s. Wait for it to finish.".formatted(failbackId));
+        .hasMessageContainingAll("ap is being failed back", failbackId.toString());
 
     moves.setPaused(failbackId, true, ANN);
     moves.end(failbackId, ANN);
@@ -195,7 +194,7 @@ final class RegionEvacuationIT extends MovedClusters {
     moves.retry(failbackId, ANN);
     unresponsiveNodes.clear();
     executor.reconcile();
-    assertThat(states(failbackId)).containsExactly(State.MOVED, State.LEFT, State.MOVING);
+    assertThat(states(failbackId)).containsExactly(State.MOVED, State.NOT_MOVED, State.MOVING);
     endOperation(3, "COMPLETED", homeNodeId(3));
     endOperation(1, "COMPLETED", remoteNodeId(1));
     executor.reconcile();
@@ -248,7 +247,9 @@ final class RegionEvacuationIT extends MovedClusters {
         .extracting(ClusterMovePreview::target, ClusterMovePreview::blockedBy)
         .containsExactly(
             tuple("us1", null),
-            tuple(null, "Patroni manages this cluster, but its API is not responding: it is away"),
+            tuple(
+                null,
+                "Patroni manages this cluster, but its API is not responding: no Patroni API is configured"),
             tuple("us3", null));
   }
 

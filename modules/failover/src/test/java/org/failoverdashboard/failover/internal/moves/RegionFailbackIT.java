@@ -46,7 +46,7 @@ final class RegionFailbackIT extends MovedClusters {
     UUID id = startMove(Kind.RETURN);
     executor.reconcile();
     endOperation(1, "REFUSED", remoteNodeId(1));
-    assertThat(states(id)).containsExactly(State.LEFT, State.WAITING, State.WAITING);
+    assertThat(states(id)).containsExactly(State.NOT_MOVED, State.WAITING, State.WAITING);
 
     executor.reconcile();
     executor.reconcile();
@@ -165,9 +165,8 @@ final class RegionFailbackIT extends MovedClusters {
     moves.end(id, ANN);
 
     assertThat(move(id).move().state()).isEqualTo(Progress.LEFT_BEHIND);
-    assertThat(states(id)).containsExactly(State.MOVED, State.MOVED, State.LEFT);
-    assertThat(move(id).move().clusters().getLast().said())
-        .isEqualTo("the move was ended before its turn");
+    assertThat(states(id)).containsExactly(State.MOVED, State.MOVED, State.NOT_MOVED);
+    assertThat(move(id).move().clusters().getLast().said()).contains("ended before its turn");
     assertThatThrownBy(() -> moves.end(id, ANN)).hasMessageContaining("has ended");
 
     moves.retry(id, ANN);

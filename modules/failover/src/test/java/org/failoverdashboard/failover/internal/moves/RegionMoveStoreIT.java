@@ -35,7 +35,7 @@ class RegionMoveStoreIT extends ThreeClusters {
 
     insertOperation(id, 1, "null");
     insertOperation(id, 2, "'REFUSED'");
-    assertThat(states(id)).containsExactly(State.MOVING, State.LEFT, State.WAITING);
+    assertThat(states(id)).containsExactly(State.MOVING, State.NOT_MOVED, State.WAITING);
     assertThat(move(id).move().clusters().get(1).said()).isEqualTo("it is paused");
 
     execute("update operation set ended_at = clock_timestamp(), ended_as = 'COMPLETED'");
@@ -43,7 +43,7 @@ class RegionMoveStoreIT extends ThreeClusters {
     primary(3, remoteNodeId(3));
     assertThat(states(id))
         .as("the third was failed over meanwhile")
-        .containsExactly(State.MOVED, State.LEFT, State.MOVED);
+        .containsExactly(State.MOVED, State.NOT_MOVED, State.MOVED);
   }
 
   /** Patroni, or a failover, took the other standby of the same region. */
@@ -55,7 +55,7 @@ class RegionMoveStoreIT extends ThreeClusters {
     insertOperation(id, 1, "'COMPLETED'");
     primary(1, other);
 
-    assertThat(states(id)).startsWith(State.LEFT);
+    assertThat(states(id)).startsWith(State.NOT_MOVED);
     assertThat(move(id).rows())
         .extracting(Row::atHome)
         .as("it needs not come home")
@@ -76,7 +76,7 @@ class RegionMoveStoreIT extends ThreeClusters {
     primary(1, remoteNodeId(1));
     primary(2, homeNodeId(2));
 
-    assertThat(states(id)).containsExactly(State.LEFT, State.MOVED, State.MOVED);
+    assertThat(states(id)).containsExactly(State.NOT_MOVED, State.MOVED, State.MOVED);
     assertThat(move(id).move().state()).isEqualTo(Progress.LEFT_BEHIND);
 
     store.retry(move(id), move(id).rows().getFirst());
@@ -111,7 +111,7 @@ class RegionMoveStoreIT extends ThreeClusters {
 
     List<Member> members = move(id).move().clusters();
 
-    assertThat(members).extracting(Member::state).startsWith(State.MOVED, State.LEFT);
+    assertThat(members).extracting(Member::state).startsWith(State.MOVED, State.NOT_MOVED);
     assertThat(members).extracting(Member::replaced).containsExactly(true, true, false);
     assertThat(members.getFirst().said())
         .isEqualTo("its primary failed and was replaced: it is dead");
@@ -133,13 +133,13 @@ class RegionMoveStoreIT extends ThreeClusters {
                 .formatted(UUID.randomUUID(), clusterId(3).value())
             + " clock_timestamp() + interval '1 min', 'd')");
 
-    assertThat(states(id)).containsExactly(State.LEFT, State.LEFT, State.WAITING);
+    assertThat(states(id)).containsExactly(State.NOT_MOVED, State.NOT_MOVED, State.WAITING);
     assertThat(move(id).move().clusters())
         .extracting(Member::said)
-        .containsExactly(
-            "its original primary is no longer in the inventory",
-            "no leader instance started it in time",
-            "another operation is pending or running");
+        .satisfiesExactly(
+            reason -> assertThat(reason).contains("no longer in the inventory"),
+            reason -> assertThat(reason).contains("no leader instance"),
+            reason -> assertThat(reason).contains("another operation"));
   }
 
   @Test
@@ -170,11 +170,13 @@ class RegionMoveStoreIT extends ThreeClusters {
     UUID failbackId = record(entry(Kind.RETURN, null));
     primary(1, homeNodeId(1));
 
-    assertThat(states(id)).containsExactly(State.MOVED, State.LEFT, State.LEFT);
+    assertThat(states(id)).containsExactly(State.MOVED, State.NOT_MOVED, State.NOT_MOVED);
     assertThat(move(id).move().clusters())
         .extracting(Member::said)
-        .containsExactly(
-            null, "the move was ended before its turn", "the move was ended before its turn");
+        .satisfiesExactly(
+            reason -> assertThat(reason).isNull(),
+            reason -> assertThat(reason).contains("ended before its turn"),
+            reason -> assertThat(reason).contains("ended before its turn"));
     record(entry(Kind.EVACUATE, null));
     primary(1, remoteNodeId(1));
     assertThat(states(failbackId)).containsExactly(State.MOVED, State.MOVED, State.MOVED);

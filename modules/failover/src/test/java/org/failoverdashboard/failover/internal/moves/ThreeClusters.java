@@ -14,7 +14,7 @@ import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
 import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.fixtures.ControlPostgres;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
@@ -24,12 +24,12 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** A real control database with three clusters to be moved between two regions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ThreeClusters {
-  static final Actor ANN = Actor.person("ann");
+  static final Actor ANN = Actor.user("ann");
 
   PGSimpleDataSource database;
   AuditedDatabase audited;
   RegionMoveStore store;
-  private ControlPostgres control;
+  @AutoClose private ControlPostgres control;
 
   @BeforeAll
   void start(@TempDir Path directory) {
@@ -42,11 +42,6 @@ abstract class ThreeClusters {
             (_, _) -> {},
             new EventEmitter(_ -> {}, new UuidV7(time, new SecureRandom()), time));
     store = new RegionMoveStore(audited);
-  }
-
-  @AfterAll
-  void stop() {
-    control.close();
   }
 
   /** Clusters 1 to 3, each with a primary in eu and a standby in us. */

@@ -19,11 +19,9 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.DecisionOutcome;
-import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.PreflightChecks;
-import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
@@ -32,15 +30,12 @@ import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.failover.api.SwitchoverPermission;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.domain.ScheduleDecision;
-import org.failoverdashboard.failover.internal.Batchers;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.failover.internal.PassingTime;
-import org.failoverdashboard.failover.internal.instances.JdbcVoteStore;
 import org.failoverdashboard.failover.internal.repository.IdempotentRequest;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.NodeFixtures;
-import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -166,7 +161,7 @@ class AppointmentsIT extends LeaderClusterFixture {
     SwitchoverScheduler.Request request =
         new SwitchoverScheduler.Request(
             "orders", "heir", time.now().plusSeconds(3600), Duration.ofHours(1), "tonight");
-    UUID userScheduleId = scheduler.schedule(request, Actor.person("home"), Set.of("home"), "key");
+    UUID userScheduleId = scheduler.schedule(request, Actor.user("home"), Set.of("home"), "key");
     scheduler.cancel(userScheduleId, ADMIN, "not tonight");
 
     assertThat(scheduler.schedule(request, Actor.rule("home"), Set.of(), "key"))
@@ -196,9 +191,7 @@ class AppointmentsIT extends LeaderClusterFixture {
     assertThat(scheduler.find(id).orElseThrow().operation()).isEqualTo(retryOperationId);
     complete(claim(retryOperationId));
     scheduler.reconcile();
-    assertThat(state(scheduler, id))
-        .as("carried out once")
-        .isEqualTo(ScheduledSwitchover.State.KEPT);
+    assertThat(state(scheduler, id)).as("executed once").isEqualTo(ScheduledSwitchover.State.KEPT);
   }
 
   /** It failed over without its last second, to a standby that was behind. */
@@ -383,19 +376,10 @@ class AppointmentsIT extends LeaderClusterFixture {
   }
 
   private DefaultSwitchoverScheduler scheduler(SwitchoverPermission switchoverPermission) {
-    SystemTime time = new SystemTime();
-    UuidV7 ids = new UuidV7(time, new SecureRandom());
-    EventEmitter emitter = new EventEmitter(events::add, ids, time);
+    EventEmitter emitter = emitter();
     FakeLeaderInstance monitoring = () -> observedClusters;
-    MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
     SnapshotFactory snapshots =
-        new SnapshotFactory(
-            monitoring,
-            new ReadyDatabase(),
-            lease,
-            new JdbcVoteStore(database, Batchers.on(database), "here"),
-            new FailoverCircuitBreaker(massFailures, List::of, lease, emitter, ADMIN, time),
-            time);
+        monitoring.snapshotFactory(database, lease, List::of, emitter, new SystemTime());
     return new DefaultSwitchoverScheduler(
         new FixedInventory(cluster()),
         monitoring,
@@ -407,7 +391,7 @@ class AppointmentsIT extends LeaderClusterFixture {
         switchoverPermission,
         new ScheduledSwitchoverStore(auditedDatabase()),
         emitter,
-        this.time,
+        time,
         startedOperations::contains);
   }
 

@@ -3,9 +3,7 @@ package org.failoverdashboard.failover.internal.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.security.SecureRandom;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -14,26 +12,18 @@ import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.plan.FailoverLogException;
-import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.failoverdashboard.failover.api.ApprovalService.Assessment;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.Operation.State;
 import org.failoverdashboard.failover.api.OperationService.Request;
-import org.failoverdashboard.failover.internal.Batchers;
+import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.failover.internal.OneCluster;
-import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
-import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
-import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
-import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -47,9 +37,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests approvals on a real control database. */
 @Tag("operations")
-class ApprovalServiceIT extends OneCluster {
-  private static final Actor ANN = Actor.person("ann");
-  private static final Actor BOB = Actor.person("bob");
+class ApprovalServiceIT extends LeaderClusterFixture {
+  private static final Actor ANN = Actor.user("ann");
+  private static final Actor BOB = Actor.user("bob");
   private static final Policy APPROVAL_POLICY =
       Policy.FASTEST
           .with(PolicyField.APPROVAL_REQUIRED, true)
@@ -58,14 +48,10 @@ class ApprovalServiceIT extends OneCluster {
   private static final Cluster ORDERS_CLUSTER =
       new Cluster(new ClusterId(CLUSTER), "orders", APPROVAL_POLICY, List.of(), 0, null, false, 0);
 
-  private final List<DomainEvent> events = new ArrayList<>();
-  private EventStore eventStore = (_, _) -> {};
   private @Nullable DataLoss loss = new DataLoss.AtRisk(1_000, "no quorum");
 
   @BeforeEach
   void resetState() {
-    events.clear();
-    eventStore = (_, _) -> {};
     loss = new DataLoss.AtRisk(1_000, "no quorum");
   }
 
@@ -244,14 +230,8 @@ class ApprovalServiceIT extends OneCluster {
     return Objects.requireNonNull(operation(id).approval());
   }
 
-  private Operation operation(UUID id) {
-    return operationService().operation(id).orElseThrow();
-  }
-
   private List<PendingOperation> pendingOperations() throws FailoverLogException {
-    return new PendingOperationStore(
-            new LeaseGuardedStatements(database, Batchers.on(database), "here"))
-        .waiting();
+    return repository().pendingOperations();
   }
 
   private List<String> eventTypes() {
@@ -267,36 +247,13 @@ class ApprovalServiceIT extends OneCluster {
         () -> {});
   }
 
-  private DefaultOperationService operationService() {
-    return new DefaultOperationService(
-        new FixedInventory(ORDERS_CLUSTER),
-        new OperationValidator(Set.of("cool-down")),
-        (cluster, request, checked, actor) -> decision(),
-        new OperationStore(auditedDatabase()),
-        new OperationReader(auditedDatabase()),
-        emitter(),
-        () -> {});
+  @Override
+  public Decision decision(DecisionOutcome ignored) {
+    return decision("a-rule", DecisionOutcome.FAIL_OVER, "because", null, loss);
   }
 
-  private AuditedDatabase auditedDatabase() {
-    return new AuditedDatabase(database, eventStore, emitter());
-  }
-
-  private EventEmitter emitter() {
-    SystemTime time = new SystemTime();
-    return new EventEmitter(events::add, new UuidV7(time, new SecureRandom()), time);
-  }
-
-  private Decision decision() {
-    return new Decision(
-        "a-rule",
-        DecisionOutcome.FAIL_OVER,
-        "because",
-        null,
-        List.of(),
-        loss,
-        List.of(),
-        List.of(),
-        List.of());
+  @Override
+  public Cluster cluster() {
+    return ORDERS_CLUSTER;
   }
 }

@@ -15,8 +15,6 @@ import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.OperationService.Request;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -148,16 +146,7 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
   }
 
   private DrillSwitchback drillSwitchback() {
-    Cluster afterDrill =
-        new Cluster(
-            new ClusterId(CLUSTER),
-            "orders",
-            Policy.FASTEST,
-            List.of(oldPrimary, candidate),
-            1,
-            candidate.id(),
-            false,
-            0);
+    Cluster afterDrill = cluster().withTerm(1, candidate.id());
     return new DrillSwitchback(auditedDatabase(), operationService(afterDrill), lease);
   }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.Transactions;
-import org.failoverdashboard.core.domain.RecordMaps;
+import org.failoverdashboard.core.api.RecordMaps;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobStep;
 import org.failoverdashboard.failover.api.MaintenanceJob.StepAction;

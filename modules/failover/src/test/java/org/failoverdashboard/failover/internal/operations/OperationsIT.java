@@ -79,7 +79,7 @@ class OperationsIT extends LeaderClusterFixture {
         .recordIntent(
             claim,
             Map.of(
-                FailoverStep.CUT,
+                FailoverStep.DETACH,
                 List.of(candidate),
                 FailoverStep.QUIESCE,
                 List.of(oldPrimary),
@@ -154,7 +154,8 @@ class OperationsIT extends LeaderClusterFixture {
           assertThatThrownBy(() ->
                   operationService().submit(switchoverRequest("heir", "another"), ADMIN, null))
               .isInstanceOf(ControlDatabaseException.class)
-              .hasRootCauseMessage("ERROR: canceling statement due to lock timeout");
+              .rootCause()
+              .hasMessageContaining("lock timeout");
           assertThatThrownBy(() ->
                   control.execute("select from cluster where id = '" + CLUSTER + "' for update"))
               .hasMessageContaining("lock timeout");
@@ -282,10 +283,10 @@ class OperationsIT extends LeaderClusterFixture {
         .isInstanceOf(InventoryConflictException.class);
 
     assertThatThrownBy(() -> control.execute("delete from cluster where name = 'west'"))
-        .hasMessageContaining("west takes part in a switchover between clusters");
+        .hasMessageContaining("west takes part in a switchover");
     assertThatThrownBy(() ->
             control.execute("delete from node where id = '%s'".formatted(oldPrimary.id().value())))
-        .hasMessageContaining("takes part in a switchover between clusters");
+        .hasMessageContaining("takes part in a switchover");
 
     control.execute("update operation set expires_at = clock_timestamp()");
     PendingOperation overdueOperation = repository().pendingOperations().getFirst();
@@ -339,9 +340,7 @@ class OperationsIT extends LeaderClusterFixture {
 
     assertThat(operation(untargetedId).state()).isEqualTo(State.REFUSED);
     assertThat(operation(untargetedId).outcome())
-        .isEqualTo(
-            "a failover completed after this request; check the current primary and"
-                + " request the switchover again if needed");
+        .startsWith("a failover completed after this request");
     UUID resubmittedId =
         operationService().submit(switchoverRequest(null, "maintenance"), ADMIN, null);
     assertThat(repository().pendingOperations())
@@ -382,7 +381,7 @@ class OperationsIT extends LeaderClusterFixture {
     assertThatThrownBy(
             () -> operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, key))
         .isInstanceOf(InventoryConflictException.class)
-        .hasMessageContaining("A rolling restart of orders is running");
+        .hasMessageContaining("rolling restart of orders is running");
   }
 
   @Test

@@ -40,6 +40,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
           + " where state = 'active' and query like 'alter system%'";
 
   @TempDir private Path directory;
-  private LabCluster lab;
+  @AutoClose private LabCluster lab;
   private LabNode primary;
   private LabNode standby;
   private LabServers.Connections connections;
@@ -96,10 +97,10 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
             this);
   }
 
+  /** Runs before the servers stop. */
   @AfterEach
-  void stop() throws SQLException {
+  void closeConnections() throws SQLException {
     connections.close();
-    lab.close();
   }
 
   @Test

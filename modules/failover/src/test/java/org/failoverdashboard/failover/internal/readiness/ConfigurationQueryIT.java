@@ -19,7 +19,7 @@ import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ final class ConfigurationQueryIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir private static Path directory;
-  private static LabCluster cluster;
+  @AutoClose private static LabCluster cluster;
   private static LabNode primary;
 
   @BeforeAll
@@ -63,11 +63,6 @@ final class ConfigurationQueryIT {
         "alter role tuned set work_mem = '1GB'",
         "alter role tuned set app.token = 'other'",
         "alter database postgres set random_page_cost = 9");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @Test

@@ -26,6 +26,7 @@ import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("monitoring")
 final class EncodingsIT {
   @TempDir private static Path directory;
-  private static LabCluster cluster;
+  @AutoClose private static LabCluster cluster;
   private static Connection application;
 
   @BeforeAll
@@ -80,10 +81,10 @@ final class EncodingsIT {
     }
   }
 
+  /** Runs before the servers stop. */
   @AfterAll
-  static void stop() throws SQLException {
+  static void closeConnection() throws SQLException {
     application.close();
-    cluster.close();
   }
 
   @ParameterizedTest

@@ -25,7 +25,7 @@ import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ final class OwnershipMarkerWriterIT {
       new OwnershipMarker(new UUID(2, 2), new UUID(3, 3), 1, 3, "two");
 
   @TempDir private static Path directory;
-  private static LabCluster cluster;
+  @AutoClose private static LabCluster cluster;
   private static LabNode primary;
   private static LabNode standby;
 
@@ -60,11 +60,6 @@ final class OwnershipMarkerWriterIT {
         "grant failover_act to actor",
         "create role other login password 'a'",
         "grant failover_act to other");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @Test

@@ -36,6 +36,7 @@ import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.internal.Batchers;
+import org.failoverdashboard.failover.internal.Clusters;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.failover.internal.hosts.FakeHostScript;
@@ -52,7 +53,6 @@ import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -175,7 +175,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
 
     assertThat(inspectedNodes).containsExactlyInAnyOrder("alpha", "beta", "beta");
     assertThat(timeouts.get("alpha"))
-        .as("whoever does not holds up no order")
+        .as("an unresponsive node does not delay a request")
         .isLessThan(Duration.ofSeconds(1));
     assertThat(timeouts.get("beta")).isGreaterThan(Duration.ofSeconds(1));
   }
@@ -273,7 +273,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     nanos += Duration.ofSeconds(4).toNanos();
     wrongPasswords.add("alpha");
     EventEmitter emitter = new EventEmitter(events::add, () -> new UUID(0, 7), this);
-    Actor ann = Actor.person("ann");
+    Actor ann = Actor.user("ann");
     FailoverCircuitBreaker breaker =
         new FailoverCircuitBreaker(
             new MassFailureDetector(MassFailureDetector.Limits.DEFAULT),
@@ -408,7 +408,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
         .extracting(Finding::check)
         .contains("patroni");
     assertThat(monitor.cached(new ClusterId(new UUID(1, 1))).watchedOnly()).isTrue();
-    assertThat(inspectedNodes).as("nobody waits for an answer").isEmpty();
+    assertThat(inspectedNodes).as("no server is queried").isEmpty();
   }
 
   private final class DeclaredPatroni implements ManagerClient {
@@ -474,16 +474,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   private ClusterObserved observeCluster() {
-    Cluster cluster =
-        new Cluster(
-            new ClusterId(new UUID(1, 1)),
-            "orders",
-            Policy.FASTEST,
-            nodes,
-            1,
-            nodes.getFirst().id(),
-            false,
-            1);
+    Cluster cluster = Clusters.orders(CLUSTER.value(), nodes);
     return FakeLeaderInstance.observedCluster(cluster, diagnosisKind, this::observeNode);
   }
 
@@ -563,30 +554,5 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
 
     assertThat(monitor.checkNow(cluster).unverified())
         .anyMatch(finding -> finding.consequence().contains("the check is pending"));
-  }
-
-  @Test
-  void suspendsLoginsAfterLostSharedMemoryUntilSetupRuns() throws InterruptedException {
-    respondingNodes.addAll(List.of("alpha", "beta"));
-    var cluster = all().getFirst().observations().cluster();
-    hostScript.respond(
-        0,
-        "version\told\ncheck\trewind_login\t%s\tfailed\tFATAL: could not open shared memory segment"
-            .formatted(cluster.node("alpha").orElseThrow().replicationAddress()));
-    monitor.now(cluster.id());
-    hostScript.respond(127, "not found");
-    nanos += Duration.ofMinutes(1).toNanos();
-    assertThat(monitor.now(cluster.id()).orElseThrow().findings())
-        .map(it -> it.check() + " " + it.node())
-        .contains("host-shared-memory alpha")
-        .doesNotContain("host-script alpha");
-
-    hostScript.repeatSetup();
-    nanos += Duration.ofMinutes(1).toNanos();
-
-    assertThat(monitor.now(cluster.id()).orElseThrow().findings())
-        .map(it -> it.check() + " " + it.node())
-        .contains("host-script alpha")
-        .doesNotContain("host-shared-memory alpha");
   }
 }

@@ -36,7 +36,7 @@ import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,7 +64,7 @@ final class ReadinessQueriesIT {
       "select pg_logical_emit_message(true, 'wal', '')";
 
   @TempDir private static Path directory;
-  private static LabCluster cluster;
+  @AutoClose private static LabCluster cluster;
   private static LabNode primary;
   private static LabNode standby;
 
@@ -88,11 +88,6 @@ final class ReadinessQueriesIT {
         "create subscription feed connection 'host=nowhere' publication p with (connect = false)",
         "alter subscription feed set (slot_name = 'feed')",
         "alter subscription feed enable");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @Test
@@ -361,13 +356,13 @@ final class ReadinessQueriesIT {
 
   @Test
   void reportsReplicationHbaEntries() throws Exception {
-    assertThat(facts(inspect(standby, "actor", "a"), Kind.STREAMS_TO_NOBODY)).hasSize(1);
+    assertThat(facts(inspect(standby, "actor", "a"), Kind.NO_REPLICATION_ENTRY)).hasSize(1);
 
     Path hbaFile = standby.server().dataDirectory().resolve("pg_hba.conf");
     String line = "hostssl replication all 10.0.0.7/32 scram-sha-256\n";
     Files.writeString(hbaFile, line, StandardOpenOption.APPEND);
     ServerInspection inspection = inspect(standby, "actor", "a");
-    assertThat(facts(inspection, Kind.STREAMS_TO_NOBODY)).isEmpty();
+    assertThat(facts(inspection, Kind.NO_REPLICATION_ENTRY)).isEmpty();
     assertThat(inspection.access().entries())
         .endsWith(
             new HbaEntry(
@@ -657,6 +652,7 @@ final class ReadinessQueriesIT {
   }
 
   @Test
+  @Tag("smoke")
   void inspectionWorksWithMonitoringRole() throws SQLException {
     assertThat(inspect(primary, "watcher", "w").rights())
         .filteredOn(NodePrivilege::given)

@@ -202,7 +202,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
             "orders",
             "cluster.taken_over",
             Instant.EPOCH,
-            Actor.person("admin"),
+            Actor.user("admin"),
             null,
             "",
             Map.of());
@@ -265,7 +265,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
                 List.of("ROLE \"a,b\"")),
             true,
             new ManualFailoverRequest(
-                Actor.person("ops"), "it burns", candidate.id(), Set.of("cool-down")));
+                Actor.user("ops"), "it burns", candidate.id(), Set.of("cool-down")));
 
     repository(first)
         .claim(UUID.randomUUID(), UUID.randomUUID(), manualTopology, decision(), first.token());
@@ -512,6 +512,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
                   candidate.id(),
                   oldPrimary.id(),
                   false,
+                  false,
+                  false,
                   false));
       assertThat(repository.markRejoined(left)).isTrue();
       assertThat(repository.markRejoined(left)).as("a second time").isFalse();
@@ -606,7 +608,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
             localStore.castAndRead(
                 clusterId, oldPrimary.id(), diagnosis(Diagnosis.Kind.PRIMARY_UNREACHABLE)))
         .contains(new InstanceVote("there", Diagnosis.Kind.HEALTHY));
-    assertThat(localStore.suspected()).as("nobody else has lost it").isEmpty();
+    assertThat(localStore.suspected()).as("no other instance suspects it").isEmpty();
 
     control.execute("update vote set cast_at = cast_at - interval '3 s'");
     assertThat(remoteStore.suspected()).as("long ago").isEmpty();
@@ -671,16 +673,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
         new PreFailoverTopology(
             cluster(), oldPrimary.id(), Lsn.ZERO, 1, SynchronousCommitConfig.UNKNOWN, false, null);
     Decision decision =
-        new Decision(
-            "switchover-ordered",
-            DecisionOutcome.SWITCH_OVER,
-            "test",
-            candidate.id(),
-            List.of(),
-            null,
-            List.of(),
-            List.of(),
-            List.of());
+        decision("switchover-ordered", DecisionOutcome.SWITCH_OVER, "test", candidate.id(), null);
     FailoverClaim claim =
         repository.claim(new UUID(1, 1), new UUID(1, 2), topology, decision, first.token());
     repository.recordIntent(claim, Map.of(FailoverStep.REPOINT, List.of(spareStandby)));

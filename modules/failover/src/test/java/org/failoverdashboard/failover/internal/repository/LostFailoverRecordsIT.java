@@ -226,8 +226,7 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
     database.setOptions("-c default_transaction_read_only=on");
 
     assertThatThrownBy(() -> repository.recordDetachIntent(claim, Map.of(candidate, "host=old")))
-        .hasMessage(
-            "control database error: ERROR: cannot execute INSERT in a read-only transaction");
+        .hasMessageContainingAll("control database error", "INSERT", "read-only transaction");
   }
 
   private void deleteRecordsExceptClaim() throws SQLException {

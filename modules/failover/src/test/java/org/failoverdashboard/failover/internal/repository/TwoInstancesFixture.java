@@ -8,12 +8,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.PreFailoverTopology;
-import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverLogException.Kind;
@@ -24,9 +22,7 @@ import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.PlaintextCipher;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Two test instances that compete for the lease of one control database. */
@@ -80,46 +76,12 @@ abstract class TwoInstancesFixture extends OneCluster {
         Batchers.on(database));
   }
 
-  Cluster cluster() {
-    return topology().cluster();
-  }
-
   PreFailoverTopology topology() {
     return topology(0);
   }
 
-  PreFailoverTopology topology(long term) {
-    Cluster cluster =
-        new Cluster(
-            new ClusterId(CLUSTER),
-            "orders",
-            Policy.FASTEST,
-            List.of(oldPrimary, candidate),
-            term,
-            oldPrimary.id(),
-            false,
-            0);
-    return new PreFailoverTopology(
-        cluster,
-        oldPrimary.id(),
-        new Lsn(1000),
-        1,
-        new SynchronousCommitConfig("", "on", List.of()),
-        false,
-        null);
-  }
-
   static Decision decision() {
-    return new Decision(
-        "primary-dead",
-        DecisionOutcome.FAIL_OVER,
-        "it is dead",
-        null,
-        List.of(),
-        null,
-        List.of(),
-        List.of(),
-        List.of());
+    return decision("primary-dead", DecisionOutcome.FAIL_OVER, "it is dead", null, null);
   }
 
   long queryLong(String sql) {

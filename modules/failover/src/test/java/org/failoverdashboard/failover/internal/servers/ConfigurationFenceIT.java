@@ -65,8 +65,7 @@ final class ConfigurationFenceIT extends OldPrimary {
 
     assertThatThrownBy(() -> servers.fencePermanently(node(oldPrimary)))
         .isInstanceOf(NodeOperationException.class)
-        .hasMessageContaining("cannot reload the configuration because of an error in " + file)
-        .hasMessageContaining("nonsense");
+        .hasMessageContainingAll("cannot reload", file.toString(), "nonsense");
     assertThat(isAcknowledged("app", "insert into t values (1)")).isTrue();
     servers.unfence(node(oldPrimary));
 

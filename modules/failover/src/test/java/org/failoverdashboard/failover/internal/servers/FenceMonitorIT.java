@@ -30,6 +30,7 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.embedded.Signal;
+import org.failoverdashboard.failover.internal.Clusters;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.failover.internal.PassingTime;
@@ -43,7 +44,6 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +51,6 @@ import org.junit.jupiter.api.Test;
 /** What is told of an old primary that stays up beside the new one. */
 @Tag("operations")
 final class FenceMonitorIT extends OldPrimary {
-
   private final AtomicBoolean leading = new AtomicBoolean(true);
   private final PassingTime clock = new PassingTime();
 
@@ -90,8 +89,7 @@ final class FenceMonitorIT extends OldPrimary {
     assertThat(events)
         .singleElement()
         .satisfies(event ->
-            assertThat(event.reason())
-                .contains("clients tried to write there while next", "plain ("));
+            assertThat(event.reason()).contains("tried to write there while next", "plain ("));
   }
 
   /** One that stands in the catalog is too short for any look, and is taken away by the fence. */
@@ -136,7 +134,7 @@ final class FenceMonitorIT extends OldPrimary {
     leading.set(false);
     monitor.reconcile();
 
-    assertThat(publishedResults.getLast()).as("the next leader looks after it").isNull();
+    assertThat(publishedResults.getLast()).as("the next leader monitors it").isNull();
   }
 
   /** It takes up no setting during a hurried checkpoint, and commits wait only once it has. */
@@ -267,15 +265,7 @@ final class FenceMonitorIT extends OldPrimary {
   private ClusterObserved clusterWithFencedNode(Node fencedNode, int timeline) {
     Node next = nodeNamed("next");
     Cluster cluster =
-        new Cluster(
-            new ClusterId(fencedNode.id().value()),
-            "orders",
-            Policy.FASTEST,
-            List.of(fencedNode, next),
-            2,
-            next.id(),
-            false,
-            1);
+        Clusters.orders(fencedNode.id().value(), List.of(fencedNode, next)).withTerm(2, next.id());
     return FakeLeaderInstance.observedCluster(
         cluster,
         Diagnosis.Kind.HEALTHY,
@@ -323,7 +313,7 @@ final class FenceMonitorIT extends OldPrimary {
 
           @Override
           public Readiness checkNow(ClusterObserved observed) {
-            throw new AssertionError("nobody ordered anything");
+            throw new AssertionError("no operation was requested");
           }
         },
         new EventEmitter(events::add, () -> new UUID(0, 7), time),

@@ -29,6 +29,7 @@ class GuardIT {
         "running_primary_is_fenced_once_its_standbys_have_left",
         "keeps_other_fences"
       })
+  @Tag("smoke")
   void guardWorksWithoutAnInstance(String scenario) throws Exception {
     Files.copy(Path.of(Scripts.REJOIN), directory.resolve("rejoin.sh"));
     Path trial =

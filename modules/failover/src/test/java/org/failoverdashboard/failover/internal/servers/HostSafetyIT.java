@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,10 +16,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HostSafetyIT {
   @TempDir private Path directory;
 
+  @Test
+  @Tag("smoke")
+  void rejoinKeepsTheDataOfAStandbyThatIsAhead() throws Exception {
+    rejoinDoesNotDamageTheHost("standby_ahead");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "standby_ahead",
         "standby_overtaken_on_mount_point",
         "wrong_direction",
         "owner_functions",

@@ -49,6 +49,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ final class JdbcNodeOperationsIT {
   private final Time time = new SystemTime();
 
   @TempDir private Path directory;
-  private LabCluster cluster;
+  @AutoClose private LabCluster cluster;
   private LabServers.Connections connections;
   private LabNode oldPrimary;
   private LabNode candidate;
@@ -90,10 +91,10 @@ final class JdbcNodeOperationsIT {
     walReceiverControl = servers.walReceiverControl();
   }
 
+  /** Runs before the servers stop. */
   @AfterEach
-  void stop() throws SQLException {
+  void closeConnections() throws SQLException {
     connections.close();
-    cluster.close();
   }
 
   @Test

@@ -45,6 +45,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ final class JdbcReplicationSlotsIT {
   private final Map<NodeId, String> slotNames = new HashMap<>();
 
   @TempDir private Path directory;
-  private LabCluster cluster;
+  @AutoClose private LabCluster cluster;
   private LabServers.Connections connections;
   private LabNode oldPrimary;
   private LabNode candidate;
@@ -97,10 +98,10 @@ final class JdbcReplicationSlotsIT {
     }
   }
 
+  /** Runs before the servers stop. */
   @AfterEach
-  void stop() throws SQLException {
+  void closeConnections() throws SQLException {
     connections.close();
-    cluster.close();
   }
 
   @Test
@@ -380,7 +381,7 @@ final class JdbcReplicationSlotsIT {
               queryValue(
                   oldPrimary,
                   SLOT_COLUMN_SQL.formatted("invalidation_reason", slotName(laggingStandby))))
-          .as("nobody else could confirm commits meanwhile")
+          .as("no other standby could confirm commits in the meantime")
           .isEqualTo("wal_removed");
       setSynchronousStandby("");
     }

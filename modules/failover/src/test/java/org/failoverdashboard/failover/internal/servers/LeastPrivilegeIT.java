@@ -87,6 +87,7 @@ final class LeastPrivilegeIT {
   }
 
   @Test
+  @Tag("smoke")
   void switchoverSucceedsWithMinimalPrivileges() throws Exception {
     JdbcNodeOperations servers = operationsAs("actor", "a");
     String upstream = servers.upstream(node(other)).connection();

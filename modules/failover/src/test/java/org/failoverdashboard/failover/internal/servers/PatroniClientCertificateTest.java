@@ -19,6 +19,7 @@ import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.supervise.operations.ManagerClient.ManagerResponse;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.failover.api.PatroniClientCertificate;
+import org.failoverdashboard.failover.internal.Clusters;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -26,7 +27,6 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,16 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PatroniClientCertificateTest {
   private static final Node NODE =
       NodeFixtures.node(new UUID(0, 1), "n1", "here", new HostPort("127.0.0.1", 5432));
-  private static final Cluster CLUSTER =
-      new Cluster(
-          new ClusterId(new UUID(0, 2)),
-          "orders",
-          Policy.FASTEST,
-          List.of(NODE),
-          0,
-          NODE.id(),
-          false,
-          0);
+  private static final Cluster CLUSTER = Clusters.orders(new UUID(0, 2), List.of(NODE));
   private static Path authorityFile;
   private static SSLContext server;
   private static PrivateKeyEntry key;

@@ -20,16 +20,13 @@ import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
 import org.failoverdashboard.core.supervise.operations.ManagerClient.ManagerResponse;
 import org.failoverdashboard.failover.api.PatroniClientCertificate;
+import org.failoverdashboard.failover.internal.Clusters;
+import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
-import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -37,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PatroniRestClientTest implements Inventory {
+class PatroniRestClientTest extends FixedInventory {
   private static final ManagerStatus KNOWN_STATUS =
       new ManagerStatus(
           false,
@@ -58,15 +55,7 @@ class PatroniRestClientTest implements Inventory {
 
   /** The first of them is the primary. */
   private static Cluster clusterOf(Node... nodes) {
-    return new Cluster(
-        new ClusterId(new UUID(0, 100)),
-        "orders",
-        Policy.FASTEST,
-        List.of(nodes),
-        0,
-        nodes[0].id(),
-        false,
-        0);
+    return Clusters.orders(new UUID(0, 100), List.of(nodes));
   }
 
   private static Node node(String name, int number) {
@@ -262,35 +251,4 @@ class PatroniRestClientTest implements Inventory {
   public Optional<PatroniApi> patroni(ClusterId id) {
     return Optional.ofNullable(api);
   }
-
-  @Override
-  public List<Region> regions() {
-    return List.of();
-  }
-
-  @Override
-  public List<Cluster> clusters() {
-    return List.of(cluster);
-  }
-
-  @Override
-  public Optional<Cluster> cluster(ClusterId id) {
-    return Optional.of(cluster);
-  }
-
-  @Override
-  public Optional<Cluster> cluster(String name) {
-    return Optional.of(cluster);
-  }
-
-  @Override
-  public Credentials credentials(NodeId node) {
-    throw new AssertionError("nobody signs in here");
-  }
-
-  @Override
-  public void refresh() {}
-
-  @Override
-  public void published(ClusterId id, long term, NodeId primary) {}
 }

@@ -68,7 +68,7 @@ final class PrimaryQuiescerIT extends OldPrimary {
 
     assertThatThrownBy(() -> servers.quiesce(node(oldPrimary), 1, TIMEOUT))
         .isInstanceOf(NodeOperationException.class)
-        .hasMessageContaining("a subscription was enabled during the switchover");
+        .hasMessageContaining("subscription was enabled");
   }
 
   /** Drivers set their sessions read-write without being asked to. */

@@ -16,13 +16,13 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
+import org.failoverdashboard.failover.internal.Clusters;
 import org.failoverdashboard.failover.internal.hosts.FakeHostScript;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,15 +33,7 @@ class RejoinCommandTest {
   private final Node oldPrimary = node("old", 1);
   private final Node primary = node("new", 2);
   private final Cluster cluster =
-      new Cluster(
-          new ClusterId(new UUID(0, 9)),
-          "orders",
-          Policy.FASTEST,
-          List.of(oldPrimary, primary),
-          1,
-          primary.id(),
-          false,
-          0);
+      Clusters.orders(new UUID(0, 9), List.of(oldPrimary, primary)).withTerm(1, primary.id());
 
   @Test
   void substitutesPlaceholdersWithoutSplittingArguments() {

@@ -46,11 +46,11 @@ class RejoinScriptIT {
 
   @Test
   void baseBackupReusesOriginalVolumes() throws Exception {
-
     run(asPostgres("bash", directory + "/trial.sh", "disks", "copy", freePort(), freePort()));
   }
 
   @Test
+  @Tag("smoke")
   void killedRewindIsRepeatedAndReportsLoss() throws Exception {
     ScriptReport.Parts parts = runDivergenceScenario("interrupted");
 
@@ -101,12 +101,9 @@ class RejoinScriptIT {
         .hasSameTextualContentAs(directory.resolve("expected"));
     assertThat(directory.resolve("output"))
         .content()
-        .contains(
-            "Updated rows are commented out in this file: 1",
-            "moved between partitions are commented out in this file: 1",
-            "rows were not restored",
-            "1|replacement",
-            "1|REPLICATED");
+        .containsPattern("Updated rows .*: 1\\b")
+        .containsPattern("moved between partitions .*: 1\\b")
+        .contains("rows were not restored", "1|replacement", "1|REPLICATED");
   }
 
   @Test

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,13 +18,13 @@ import org.failoverdashboard.common.postgres.SlotSizeLimit;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.NodeOperationException;
-import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.domain.ReplicationSlot;
 import org.failoverdashboard.failover.domain.ServerSlotState;
 import org.failoverdashboard.failover.domain.SlotLimitState;
 import org.failoverdashboard.failover.domain.SlotTask;
+import org.failoverdashboard.failover.internal.Clusters;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -48,8 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 class ReplicationSlotReconcilerTest
     implements ReplicationSlotReconciler.SlotNames,
         ReplicationSlotReconciler.SlotAccess,
-        FakeLeaderInstance,
-        ParallelExecutor {
+        FakeLeaderInstance {
   private static final long OVER_HALF_LIMIT_BYTES = Policy.FASTEST.slotLimitBytes() / 2 + 1;
 
   private final Node alpha = OneCluster.node("alpha", 1);
@@ -82,7 +79,7 @@ class ReplicationSlotReconcilerTest
           upstreams,
           this,
           this,
-          this,
+          new VirtualThreadExecutor(FakeLeaderInstance::sameThreadRunner),
           new PreflightChecks() {
             @Override
             public Readiness cached(ClusterId cluster) {
@@ -486,16 +483,7 @@ class ReplicationSlotReconcilerTest
 
   @Override
   public List<ClusterObserved> all() {
-    Cluster cluster =
-        new Cluster(
-            new ClusterId(new UUID(0, 9)),
-            "orders",
-            Policy.FASTEST,
-            List.of(alpha, beta),
-            1,
-            alpha.id(),
-            paused,
-            1);
+    Cluster cluster = Clusters.orders(new UUID(0, 9), List.of(alpha, beta), paused);
     ClusterObserved observed =
         FakeLeaderInstance.observedCluster(cluster, diagnosisKind, this::observeNode);
     return List.of(
@@ -512,26 +500,5 @@ class ReplicationSlotReconcilerTest
   @Override
   public boolean leading() {
     return leading;
-  }
-
-  @Override
-  public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
-    Map<Node, T> results = new LinkedHashMap<>();
-    for (Node node : nodes) {
-      try {
-        results.put(node, task.with(node));
-      } catch (NodeOperationException | InterruptedException unexpected) {
-        throw new AssertionError(unexpected);
-      }
-    }
-    return new Pending<>() {
-      @Override
-      public Map<Node, T> await() {
-        return results;
-      }
-
-      @Override
-      public void cancel() {}
-    };
   }
 }

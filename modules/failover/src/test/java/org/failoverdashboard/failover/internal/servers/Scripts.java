@@ -9,7 +9,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 
 /** Runs shell scripts for tests. */
 final class Scripts {
-  static final String REJOIN = "src/main/bash/rejoin.sh";
+  static final String REJOIN = "target/scripts/rejoin.sh";
 
   private Scripts() {}
 

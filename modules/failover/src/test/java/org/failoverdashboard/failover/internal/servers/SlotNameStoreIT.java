@@ -10,7 +10,7 @@ import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.failover.internal.repository.StandbyUpstreamStore;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.failoverdashboard.regions.standalone.SecretTools;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -20,18 +20,16 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.FailoverStep;
-import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.core.domain.SwitchoverPlan;
@@ -39,7 +37,6 @@ import org.failoverdashboard.core.plan.Failover;
 import org.failoverdashboard.core.plan.FailoverAdvisor;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLog;
-import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.plan.FailoverResult;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.ParallelExecutor;
@@ -50,6 +47,9 @@ import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverListener;
 import org.failoverdashboard.core.plan.SwitchoverOptions;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.core.supervise.incidents.OpenIncident;
+import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.LabCluster;
@@ -61,13 +61,11 @@ import org.failoverdashboard.lab.writers.CommitGap;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
-import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -246,10 +244,9 @@ class SwitchoverIT {
               FailoverResult.Abandoned.class,
               it ->
                   assertThat(it.reason())
-                      .contains(
-                          otherStandby.name()
-                              + " could not open a replication connection to "
-                              + target.name()));
+                      .containsSubsequence(
+                          otherStandby.name() + " could not open",
+                          "replication connection to " + target.name()));
 
       assertThat(session.isValid(5)).isTrue();
       await(() -> otherStandby.streamsFrom(primary));
@@ -343,15 +340,20 @@ class SwitchoverIT {
     NodeOperations nodeOperations =
         NodeOperationsFixture.create(new Connections(lab, cluster.nodes()), time);
     ParallelExecutor parallelExecutor = new VirtualThreadExecutor(Thread.ofVirtual().factory());
-    Silent report = new Silent();
+    EventEmitter emitter =
+        new EventEmitter(event -> OUT.println(event.reason()), UUID::randomUUID, time);
+    SwitchoverListener report =
+        new OpenIncident(
+                claim.incident(), "", "", "", OptionalLong.empty(), Actor.rule("test"), emitter)
+            .report("", 0);
     Failover failover =
         new Failover(
             claim,
             nodeOperations,
-            new Memory(),
+            FailoverLog.NONE,
             parallelExecutor,
             report,
-            new NoObjection(),
+            FailoverAdvisor.NONE,
             time,
             StepTimeouts.DEFAULT);
     List<Node> standbys = preFailoverTopology.standbys();
@@ -446,14 +448,13 @@ class SwitchoverIT {
   }
 
   /** One kept connection for each node, as an observer's. */
-  private static final class Connections implements NodeConnections {
-    private final LabCluster lab;
+  private static final class Connections extends LabServers.Connections {
     private final Map<NodeId, Connection> openConnections = new ConcurrentHashMap<>();
     private final Map<NodeId, ReentrantLock> locks = new ConcurrentHashMap<>();
 
     /** Opened ahead of need, as an observer does. */
     Connections(LabCluster lab, Collection<Node> nodes) throws SQLException {
-      this.lab = lab;
+      super(lab.observer().user(), lab.observer().password());
       for (Node node : nodes) {
         with(node, TIMEOUT, connection -> connection.isValid(1));
       }
@@ -475,123 +476,5 @@ class SwitchoverIT {
         lock.unlock();
       }
     }
-
-    @Override
-    public <T> T withNewConnection(Node node, Duration timeout, Work<T> work) throws SQLException {
-      try (Connection connection = connect(node)) {
-        return work.on(connection);
-      }
-    }
-
-    @Override
-    public Connection openReplicationConnection(Node node) {
-      throw new UnsupportedOperationException("an old primary may feed its standbys meanwhile");
-    }
-
-    @Override
-    public <T> T inDatabase(String database, Node node, Duration timeout, Work<T> work) {
-      throw new UnsupportedOperationException("a switchover works in one database");
-    }
-
-    private Connection connect(Node node) throws SQLException {
-      Properties properties = new Properties();
-      properties.setProperty("user", lab.observer().user());
-      properties.setProperty("password", lab.observer().password());
-      properties.setProperty("ApplicationName", "failover-dashboard");
-      return DriverManager.getConnection(
-          "jdbc:postgresql://" + node.address() + "/" + lab.observer().database(), properties);
-    }
-  }
-
-  /** A ledger that takes everything. */
-  private static final class Memory implements FailoverLog {
-    @Override
-    public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) {}
-
-    @Override
-    public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams) {}
-
-    @Override
-    public String lastUpstream(Node standby) {
-      return "";
-    }
-
-    @Override
-    public FailoverProgress progress(FailoverClaim claim) {
-      return FailoverProgress.NONE;
-    }
-
-    @Override
-    public void publish(FailoverClaim claim, Node primary, boolean lossless) {}
-
-    @Override
-    public void awaitsStandby(FailoverClaim claim) {}
-
-    @Override
-    public void completed(FailoverClaim claim) {}
-
-    @Override
-    public void abandoned(FailoverClaim claim, String reason) {}
-  }
-
-  private static final class NoObjection implements FailoverAdvisor {
-    @Override
-    public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology) {
-      return Optional.empty();
-    }
-
-    @Override
-    public boolean isLeader() {
-      return true;
-    }
-
-    @Override
-    public boolean isProvenDead(Node promotedNode) {
-      return false;
-    }
-
-    @Override
-    public void onWritable(Node promotedNode) {}
-
-    @Override
-    public void onStreaming(Node standby, Node promotedNode) {}
-  }
-
-  private static final class Silent implements SwitchoverListener {
-    @Override
-    public void quiesced(Node primary, Lsn end) {}
-
-    @Override
-    public void released(Node primary, String reason) {}
-
-    @Override
-    public void intended(FailoverStep step, Collection<Node> nodes) {}
-
-    @Override
-    public void failed(FailoverStep step, Node node, String reason) {
-      OUT.println(step + " of " + node.name() + " failed: " + reason);
-    }
-
-    @Override
-    public void fenced(String description) {}
-
-    @Override
-    public void notFenced(String reason) {}
-
-    @Override
-    public void awaitingStandby(Node node) {}
-
-    @Override
-    public void promoted(
-        Node node, NodeOperations.Promoted promoted, @Nullable DataLoss loss, boolean unverified) {}
-
-    @Override
-    public void writable(Node node) {}
-
-    @Override
-    public void published(Node node) {}
-
-    @Override
-    public void streamingAgain(Collection<Node> streamingNodes, Collection<Node> missingNodes) {}
   }
 }

@@ -23,7 +23,7 @@ import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerSupportIT {
   private static final String PASSWORD = "secret";
   @TempDir private static Path directory;
-  private static PostgresServer server;
+  @AutoClose private static PostgresServer server;
 
   @BeforeAll
   static void start() {
@@ -46,11 +46,6 @@ class ServerSupportIT {
                 "one", directory.resolve("one"), PortAllocator.shared().next(), PASSWORD),
             new SystemTime());
     server.start();
-  }
-
-  @AfterAll
-  static void stop() {
-    server.close();
   }
 
   @Test

@@ -52,7 +52,7 @@ import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.failoverdashboard.regions.internal.secrets.RotatingSecretCipher;
 import org.failoverdashboard.regions.internal.secrets.SecretFiles;
 import org.flywaydb.core.Flyway;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -71,10 +71,10 @@ import org.postgresql.ds.PGSimpleDataSource;
 @Tag("managers")
 class ServersOfOthersIT {
   private static final String STANDBY_NAMES_SETTING = "synchronous_standby_names";
-  private static final Actor ANN = Actor.person("ann");
+  private static final Actor ANN = Actor.user("ann");
 
   private final Time time = new SystemTime();
-  private LabCluster lab;
+  @AutoClose private LabCluster lab;
   private Cluster cluster;
   private JdbcSynchronousReplicationService replicationService;
 
@@ -101,11 +101,6 @@ class ServersOfOthersIT {
     execute(
         primary(), "create view ours.pg_stat_replication as select 'nobody' as application_name");
     execute(primary(), "alter role failover set search_path = ours, pg_catalog");
-  }
-
-  @AfterAll
-  void stop() {
-    lab.close();
   }
 
   @BeforeEach
@@ -360,6 +355,7 @@ class ServersOfOthersIT {
             (_, method, _) ->
                 switch (method.getName()) {
                   case "cluster" -> Optional.of(cluster);
+                  case "requireCluster" -> cluster;
                   case "credentials" -> lab.observer();
                   default -> ServerTls.PREFERRED;
                 });

@@ -22,11 +22,19 @@ public interface ChartService {
    * @param points the maximum, 1 to {@link #MAX_POINTS}
    * @throws HistoryUnavailableException if the control database is unavailable
    */
-  Chart chart(NodeId node, @Nullable String instanceName, Instant from, Instant to, int points);
+  default Chart chart(
+      NodeId node, @Nullable String instanceName, Instant from, Instant to, int points) {
+    return chart(node, instanceName, from, to, points, false);
+  }
 
-  /** Returns a {@link #chart} with the lag by stage, which costs one more row read per point. */
-  Chart chartWithStages(
-      NodeId node, @Nullable String instanceName, Instant from, Instant to, int points);
+  /** Also returns the lag by stage on request, which costs one more row read per point. */
+  Chart chart(
+      NodeId node,
+      @Nullable String instanceName,
+      Instant from,
+      Instant to,
+      int points,
+      boolean withStages);
 
   /**
    * A node's normal latency at one hour of the day: the median of the p95 values of seven days.

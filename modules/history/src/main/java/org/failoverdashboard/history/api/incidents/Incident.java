@@ -69,51 +69,6 @@ public record Incident(
     boolean lossUnverified,
     @Nullable Long lostTransactions) {
 
-  /** Creates an incident that awaits neither protection nor a loss review. */
-  public Incident(
-      UUID id,
-      String cluster,
-      Kind kind,
-      State state,
-      Instant startedAt,
-      @Nullable Instant endedAt,
-      @Nullable String oldPrimary,
-      @Nullable String newPrimary,
-      @Nullable Long rtoMs,
-      @Nullable Long rpoBytes,
-      List<Phase> phases,
-      @Nullable Boolean lossExcluded,
-      @Nullable Instant actsAt,
-      @Nullable Assignee assignee,
-      @Nullable String region) {
-    this(
-        id,
-        cluster,
-        kind,
-        state,
-        startedAt,
-        endedAt,
-        oldPrimary,
-        newPrimary,
-        rtoMs,
-        rpoBytes,
-        phases,
-        lossExcluded,
-        actsAt,
-        assignee,
-        region,
-        false,
-        false,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        false,
-        null);
-  }
-
   /** Creates an incident without the optional details. */
   public Incident(
       UUID id,
@@ -142,6 +97,16 @@ public record Incident(
         null,
         null,
         null,
+        null,
+        false,
+        false,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        false,
         null);
   }
 

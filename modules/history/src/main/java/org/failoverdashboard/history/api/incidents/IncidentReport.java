@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.api.incidents;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
@@ -50,7 +51,7 @@ public record IncidentReport(
       String reason,
       List<Map<String, Object>> votes,
       List<Map<String, Object>> vetoes,
-      List<String> lifted,
+      @JsonProperty("lifted") List<String> overridden,
       List<Map<String, Object>> candidates,
       @Nullable String loss,
       @Nullable Long lossBytes) {}

@@ -99,7 +99,7 @@ public final class RegionFailureDetector {
   static boolean isPrimaryFailure(Incident incident) {
     return switch (incident.kind()) {
       case FAILOVER -> true;
-      case DRILL -> incident.reached(IncidentPhase.ORDERED).isEmpty();
+      case DRILL -> incident.reached(IncidentPhase.REQUESTED).isEmpty();
       case STALL, SWITCHOVER, DEGRADATION -> false;
     };
   }
@@ -192,7 +192,7 @@ public final class RegionFailureDetector {
   private static Member toMember(Incident incident, Instant now) {
     State state = memberState(incident, now);
     // Incidents of earlier releases do not name an externally promoted node.
-    String remainingPrimary = state == State.CAME_BACK ? null : incident.oldPrimary();
+    String remainingPrimary = state == State.RECOVERED ? null : incident.oldPrimary();
     return new Member(
         incident.cluster(),
         state,
@@ -214,10 +214,10 @@ public final class RegionFailureDetector {
     }
     return switch (incident.state()) {
       case RUNNING -> runningState(incident, now);
-      case BLOCKED -> isOnlyDelayed(incident, now) ? State.WAITING : State.LEFT;
-      case CLOSED -> State.LEFT;
+      case BLOCKED -> isOnlyDelayed(incident, now) ? State.WAITING : State.NOT_MOVED;
+      case CLOSED -> State.NOT_MOVED;
       case RESOLVED -> State.MOVED;
-      case RECOVERED, RESTORED -> State.CAME_BACK;
+      case RECOVERED, RESTORED -> State.RECOVERED;
     };
   }
 
@@ -233,15 +233,15 @@ public final class RegionFailureDetector {
     }
     return now.isBefore(incident.startedAt().plus(CONFIRMATION_WINDOW))
         ? State.WAITING
-        : State.LEFT;
+        : State.NOT_MOVED;
   }
 
   private static @Nullable Instant endedAt(Incident incident, State state) {
     Incident.Phase writablePhase = writablePhase(incident);
     return switch (state) {
       case WAITING, MOVING -> null;
-      case LEFT -> givenUpAt(incident);
-      case MOVED, CAME_BACK -> writablePhase == null ? incident.endedAt() : writablePhase.at();
+      case NOT_MOVED -> givenUpAt(incident);
+      case MOVED, RECOVERED -> writablePhase == null ? incident.endedAt() : writablePhase.at();
     };
   }
 
@@ -266,7 +266,7 @@ public final class RegionFailureDetector {
     }
     Incident.Phase lastPhase = incident.phases().getLast();
     // The first symptom does not explain why no failover followed.
-    return state == State.LEFT && lastPhase.phase() == IncidentPhase.SUSPECTED
+    return state == State.NOT_MOVED && lastPhase.phase() == IncidentPhase.SUSPECTED
         ? "no standby was promoted because the failure was not confirmed; first symptom: "
             + lastPhase.reason()
         : lastPhase.reason();

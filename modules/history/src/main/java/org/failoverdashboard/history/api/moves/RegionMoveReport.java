@@ -151,7 +151,7 @@ public record RegionMoveReport(
     return new RegionMoveReport(
         move,
         countClusters(move, State.MOVED),
-        countClusters(move, State.LEFT),
+        countClusters(move, State.NOT_MOVED),
         maxOrNull(outages.stream().map(Outage::rtoMs)),
         last == null ? null : Duration.between(move.orderedAt(), last).toMillis(),
         attemptsPerCluster.stream()

@@ -8,8 +8,8 @@ import org.failoverdashboard.history.api.incidents.Incident.LossReview;
 /**
  * Reads the events that keep an ended incident open, and those that close it.
  *
- * <p>The closing types do not start with "incident.", because the control database's queries and
- * earlier releases would take them for phases.
+ * <p>The closing types do not start with "incident.", because the control database's queries would
+ * take them for phases.
  */
 public final class ClosureEvents {
   public static final String PROTECTION_WAIT_ENDED = "cluster.protection_wait_ended";

@@ -67,7 +67,7 @@ final class DowntimeCalculator {
     return switch (incident.kind()) {
       case FAILOVER, STALL, DEGRADATION -> false;
       case SWITCHOVER -> true;
-      case DRILL -> incident.reached(IncidentPhase.ORDERED).isPresent();
+      case DRILL -> incident.reached(IncidentPhase.REQUESTED).isPresent();
     };
   }
 

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.StoredNames;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -69,7 +70,7 @@ public final class IncidentProjection {
   private IncidentProjection() {}
 
   public static String type(IncidentPhase phase) {
-    return TYPE_PREFIX + phase.name().toLowerCase(Locale.ROOT);
+    return TYPE_PREFIX + StoredNames.of(phase).toLowerCase(Locale.ROOT);
   }
 
   /** Returns whether the event changes an incident's phase, progress, assignee or closure. */
@@ -130,7 +131,7 @@ public final class IncidentProjection {
   private static Incident toIncident(UUID id, List<Step> steps, List<DomainEvent> events) {
     DomainEvent firstEvent = steps.getFirst().event();
     Optional<Step> startStep =
-        lastStep(steps, IncidentPhase.SUSPECTED).or(() -> lastStep(steps, IncidentPhase.ORDERED));
+        lastStep(steps, IncidentPhase.SUSPECTED).or(() -> lastStep(steps, IncidentPhase.REQUESTED));
     Optional<Step> promotedStep = lastStep(steps, IncidentPhase.PROMOTED);
     Optional<Step> writableStep = writableStep(steps);
     Step decisiveStep = decisiveStep(steps);
@@ -181,7 +182,7 @@ public final class IncidentProjection {
         replacement.isPresent() && review.isEmpty() && needsReview(loss, steps, kind),
         review.orElse(null),
         ClientOutage.recorded(events).orElse(null),
-        lastStep(steps, IncidentPhase.ORDERED)
+        lastStep(steps, IncidentPhase.REQUESTED)
             .map(step -> step.numberField("expected_outage_ms"))
             .orElse(null),
         merge,
@@ -218,7 +219,7 @@ public final class IncidentProjection {
    */
   private static boolean needsReview(Loss loss, List<Step> steps, Kind kind) {
     Long bytes = loss.bytes();
-    boolean planned = kind != Kind.FAILOVER && lastStep(steps, IncidentPhase.ORDERED).isPresent();
+    boolean planned = kind != Kind.FAILOVER && lastStep(steps, IncidentPhase.REQUESTED).isPresent();
     return !loss.unverified()
         && (Boolean.FALSE.equals(loss.excluded()) || (bytes == null ? !planned : bytes > 0));
   }
@@ -335,7 +336,7 @@ public final class IncidentProjection {
 
   private static State stateAfter(IncidentPhase phase) {
     return switch (phase) {
-      case ORDERED,
+      case REQUESTED,
           QUIESCED,
           SUSPECTED,
           CONFIRMED,

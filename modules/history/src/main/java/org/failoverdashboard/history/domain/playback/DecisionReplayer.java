@@ -14,10 +14,12 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.SnapshotPayload;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.history.api.playback.DecisionReplay;
 import org.failoverdashboard.history.api.playback.DecisionReplay.Step;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
@@ -110,8 +112,8 @@ public final class DecisionReplayer {
   private Step replayStep(DomainEvent event, DecisionSnapshot snapshot) {
     String instanceName = event.actor().name();
     DecisionSnapshot changedSnapshot = applyPolicyChange(snapshot, instanceName, policyChange);
-    Decision actualDecision = snapshot.decide();
-    Decision replayedDecision = changedSnapshot.decide();
+    Decision actualDecision = RuleTable.decide(snapshot);
+    Decision replayedDecision = RuleTable.decide(changedSnapshot);
     return new Step(
         event.at(),
         instanceName,
@@ -132,7 +134,7 @@ public final class DecisionReplayer {
     Diagnosis diagnosis =
         hasSameDiagnosisSettings(cluster.policy(), policy)
             ? snapshot.diagnosis()
-            : Diagnosis.of(observations, snapshot.nowNanos());
+            : ClusterDiagnoser.diagnose(observations, snapshot.nowNanos());
     List<InstanceVote> votes =
         snapshot.votes().stream()
             .map(vote ->

@@ -12,6 +12,8 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
+import org.failoverdashboard.core.domain.RuleTable;
+import org.failoverdashboard.core.readiness.VerdictRules;
 import org.failoverdashboard.history.api.playback.ProfileComparison;
 import org.failoverdashboard.history.api.playback.ProfileComparison.ProfileOutcome;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -137,7 +139,7 @@ public final class ProfileReplay {
         return;
       }
       Policy actualPolicy = recordedSnapshot.observations().cluster().policy();
-      FailoverState actualState = FailoverVerdict.duringOutage(recordedSnapshot).state();
+      FailoverState actualState = VerdictRules.duringOutage(recordedSnapshot).state();
       if (profile.applyTo(actualPolicy).equals(actualPolicy)) {
         // This profile was in effect, so the record itself has the answer.
         failedOver = DecisionOutcome.FAIL_OVER.name().equals(event.payload().get("outcome"));
@@ -147,8 +149,8 @@ public final class ProfileReplay {
       DecisionSnapshot replayedSnapshot =
           DecisionReplayer.applyPolicyChange(
               recordedSnapshot, event.actor().name(), profile::applyTo);
-      FailoverVerdict verdict = FailoverVerdict.duringOutage(replayedSnapshot);
-      failedOver = replayedSnapshot.decide().outcome() == DecisionOutcome.FAIL_OVER;
+      FailoverVerdict verdict = VerdictRules.duringOutage(replayedSnapshot);
+      failedOver = RuleTable.decide(replayedSnapshot).outcome() == DecisionOutcome.FAIL_OVER;
       outcomeSettled = verdict.state() == FailoverState.ACTION_REQUIRED;
       if (verdict.actsInMs() != null) {
         failoverDueAt = event.at().plusMillis(verdict.actsInMs());

@@ -71,17 +71,6 @@ public final class ChartReader implements ChartService {
 
   @Override
   public Chart chart(
-      NodeId node, @Nullable String requestedInstance, Instant from, Instant to, int points) {
-    return readChart(node, requestedInstance, from, to, points, false);
-  }
-
-  @Override
-  public Chart chartWithStages(
-      NodeId node, @Nullable String requestedInstance, Instant from, Instant to, int points) {
-    return readChart(node, requestedInstance, from, to, points, true);
-  }
-
-  private Chart readChart(
       NodeId node,
       @Nullable String requestedInstance,
       Instant from,

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
@@ -26,7 +27,6 @@ import org.failoverdashboard.history.api.playback.ClusterPlayback;
 import org.failoverdashboard.history.api.playback.PastCluster;
 import org.failoverdashboard.history.api.playback.PastFleet;
 import org.failoverdashboard.history.api.playback.PointInTimeService;
-import org.failoverdashboard.history.api.playback.TimeOutOfRangeException;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
 import org.failoverdashboard.history.domain.playback.PastRegions;
@@ -82,7 +82,7 @@ public final class JdbcPointInTimeService implements PointInTimeService {
   @Override
   public PastFleet fleet(Instant instant) {
     try {
-      requireWithinHistory(instant, instant);
+      requireWithinHistory("as_of", instant, instant);
       return new PastFleet(
           instant,
           clustersAt(null, instant),
@@ -98,7 +98,7 @@ public final class JdbcPointInTimeService implements PointInTimeService {
   @Override
   public Optional<PastCluster> cluster(String name, Instant instant) {
     try {
-      requireWithinHistory(instant, instant);
+      requireWithinHistory("as_of", instant, instant);
       return clustersAt(DomainEvent.viewStream(name), instant).stream().findFirst();
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
@@ -111,7 +111,7 @@ public final class JdbcPointInTimeService implements PointInTimeService {
     return queryLimiter.with(() -> {
       Instant now = time.now();
       Instant effectiveEnd = to.isAfter(now) ? now : to;
-      requireWithinHistory(from, effectiveEnd);
+      requireWithinHistory("from", from, effectiveEnd);
       Optional<String> instanceName = selectInstance(streamName, from, effectiveEnd);
       return instanceName.isEmpty()
           ? Optional.empty()
@@ -198,15 +198,15 @@ public final class JdbcPointInTimeService implements PointInTimeService {
     return IncidentEventCache.incidentsOf(pastEvents, MAX_INCIDENTS);
   }
 
-  private void requireWithinHistory(Instant from, Instant to) throws SQLException {
+  private void requireWithinHistory(String field, Instant from, Instant to) throws SQLException {
     Instant now = time.now();
     if (from.isAfter(now)) {
-      throw new TimeOutOfRangeException("is in the future (the current time is " + now + ")");
+      throw new InvalidInputException(field, "is in the future (the current time is " + now + ")");
     }
     Instant historyStart = views.historyStart().orElse(now);
     if (to.isBefore(historyStart)) {
-      throw new TimeOutOfRangeException(
-          "is before the stored history, which begins at " + historyStart);
+      throw new InvalidInputException(
+          field, "is before the stored history, which begins at " + historyStart);
     }
   }
 }

@@ -10,10 +10,7 @@ import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Encodes samples in a fixed-length binary format. The format omits commit latency and lag stages,
- * to stay compatible with earlier releases.
- */
+/** Encodes samples in the journal's fixed-length format, without commit latency and lag stages. */
 public final class SampleCodec {
   /** A node's id, a time, four values and what is known. */
   static final int SAMPLE_BYTES = 16 + 8 + 4 * 8 + 1;

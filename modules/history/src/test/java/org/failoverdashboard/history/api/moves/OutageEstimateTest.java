@@ -1,9 +1,9 @@
 package org.failoverdashboard.history.api.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -62,17 +62,7 @@ class OutageEstimateTest {
   }
 
   private static Incident incident(String cluster, @Nullable Long rtoMs) {
-    return new Incident(
-        new UUID(0, 1),
-        cluster,
-        Incident.Kind.FAILOVER,
-        Incident.State.RESOLVED,
-        Instant.EPOCH,
-        Instant.EPOCH,
-        "a",
-        "b",
-        rtoMs,
-        0L,
-        List.of());
+    Incident failover = RegionFailureDetectorTest.failoverIncident(cluster, "eu", 0, 0);
+    return with(failover, Incident::rtoMs, rtoMs);
   }
 }

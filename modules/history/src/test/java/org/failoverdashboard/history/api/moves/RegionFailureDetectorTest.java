@@ -2,6 +2,7 @@ package org.failoverdashboard.history.api.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +47,7 @@ class RegionFailureDetectorTest {
         .extracting(Member::cluster, Member::state, Member::primary)
         .containsExactly(
             tuple("ledger", State.MOVED, "ledger-b"),
-            tuple("stuck", State.LEFT, "stuck-a"),
+            tuple("stuck", State.NOT_MOVED, "stuck-a"),
             tuple("shop", State.MOVED, "shop-b"));
     assertThat(move.clusters().get(1).said()).isEqualTo("the cluster is paused");
 
@@ -104,7 +105,7 @@ class RegionFailureDetectorTest {
 
     assertThat(loss.move().clusters())
         .extracting(Member::state, Member::primary)
-        .containsExactly(tuple(State.CAME_BACK, null), tuple(State.MOVED, "other-b"));
+        .containsExactly(tuple(State.RECOVERED, null), tuple(State.MOVED, "other-b"));
     assertThat(RegionMoveReport.of(loss, THREE_HOURS_LATER).outages().getFirst())
         .isEqualTo(new Outage("back", 4_000L, null, null, START_TIME.plusSeconds(4)));
   }
@@ -203,16 +204,7 @@ class RegionFailureDetectorTest {
   @Test
   void clusterInCooldownCountsAsWaiting() {
     Incident cooldownIncident =
-        incident(
-            "b",
-            "eu-1",
-            Incident.State.BLOCKED,
-            START_TIME,
-            null,
-            null,
-            START_TIME.plusSeconds(120),
-            phase(IncidentPhase.SUSPECTED, START_TIME, "it is silent"),
-            phase(IncidentPhase.BLOCKED, START_TIME.plusMillis(300), "it was failed over lately"));
+        with(blockedIncident("b", "eu-1", 0), Incident::actsAt, START_TIME.plusSeconds(120));
     List<Incident> incidents = List.of(failoverIncident("a", "eu-1", 0, 900), cooldownIncident);
 
     RegionMove beforeTimeout =
@@ -298,61 +290,33 @@ class RegionFailureDetectorTest {
       @Nullable Instant to,
       @Nullable Long rtoMs,
       Incident.Phase... phases) {
-    return incident(cluster, region, state, from, to, rtoMs, null, phases);
-  }
-
-  private static Incident incident(
-      String cluster,
-      String region,
-      Incident.State state,
-      Instant from,
-      @Nullable Instant to,
-      @Nullable Long rtoMs,
-      @Nullable Instant actsAt,
-      Incident.Phase... phases) {
     boolean failedOver = state == Incident.State.RESOLVED;
-    return new Incident(
-        new UUID(from.toEpochMilli() << 16, cluster.hashCode()),
-        cluster,
-        Incident.Kind.FAILOVER,
-        state,
-        from,
-        to,
-        cluster + "-a",
-        failedOver ? cluster + "-b" : null,
-        rtoMs,
-        failedOver ? 0L : null,
-        List.of(phases),
-        failedOver ? true : null,
-        actsAt,
-        null,
-        region);
+    Incident incident =
+        new Incident(
+            new UUID(from.toEpochMilli() << 16, cluster.hashCode()),
+            cluster,
+            Incident.Kind.FAILOVER,
+            state,
+            from,
+            to,
+            cluster + "-a",
+            failedOver ? cluster + "-b" : null,
+            rtoMs,
+            failedOver ? 0L : null,
+            List.of(phases));
+    incident = with(incident, Incident::lossExcluded, failedOver ? true : null);
+    return with(incident, Incident::region, region);
   }
 
   /** A drill by an order. */
   static Incident requestedDrill(String cluster, long rtoMs) {
-    Incident.Phase requestPhase = phase(IncidentPhase.ORDERED, START_TIME, "to see");
+    Incident.Phase requestPhase = phase(IncidentPhase.REQUESTED, START_TIME, "to see");
     return asDrill(
         incident(
             cluster, "eu-1", Incident.State.RESOLVED, START_TIME, START_TIME, rtoMs, requestPhase));
   }
 
   static Incident asDrill(Incident incident) {
-    return new Incident(
-        incident.id(),
-        incident.cluster(),
-        Incident.Kind.DRILL,
-        incident.state(),
-        incident.startedAt(),
-        incident.endedAt(),
-        incident.oldPrimary(),
-        incident.newPrimary(),
-        incident.rtoMs(),
-        incident.rpoBytes(),
-        incident.phases(),
-        incident.lossExcluded(),
-        incident.actsAt(),
-        incident.holder(),
-        incident.region());
+    return with(incident, Incident::kind, Incident.Kind.DRILL);
   }
 }

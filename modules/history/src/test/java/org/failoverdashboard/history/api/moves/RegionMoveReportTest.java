@@ -1,6 +1,7 @@
 package org.failoverdashboard.history.api.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Instant;
 import java.util.Arrays;
@@ -28,7 +29,7 @@ class RegionMoveReportTest {
   @Test
   void rolledBackSwitchoverCountsAsOutage() {
     RegionMoveReport report =
-        buildReport(IncidentPhase.ORDERED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED);
+        buildReport(IncidentPhase.REQUESTED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED);
 
     assertThat(report.outages())
         .containsExactly(new Outage("stock", 1_000L, 0L, true, START_TIME.plusSeconds(2)));
@@ -37,7 +38,7 @@ class RegionMoveReportTest {
 
   @Test
   void switchoverAbortedBeforeQuiesceCausesNoOutage() {
-    RegionMoveReport report = buildReport(IncidentPhase.ORDERED, IncidentPhase.RESTORED);
+    RegionMoveReport report = buildReport(IncidentPhase.REQUESTED, IncidentPhase.RESTORED);
 
     assertThat(report.outages()).containsExactly(new Outage("stock", null, null, null, null));
   }
@@ -51,7 +52,7 @@ class RegionMoveReportTest {
     RegionMoveReport report =
         buildReport(
             rolledBackSwitchover(
-                IncidentPhase.ORDERED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED),
+                IncidentPhase.REQUESTED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED),
             successfulMove);
 
     assertThat(report.outages())
@@ -64,24 +65,14 @@ class RegionMoveReportTest {
   @Test
   void unmeasuredOutageIsNotCountedAsZeroDuration() {
     Incident failover = RegionFailureDetectorTest.failoverIncident("stock", "eu", 60_000, 200);
-    Incident unmeasuredIncident =
-        new Incident(
-            failover.id(),
-            failover.cluster(),
-            failover.kind(),
-            failover.state(),
-            failover.startedAt(),
-            failover.endedAt(),
-            failover.oldPrimary(),
-            failover.newPrimary(),
-            null,
-            null,
-            failover.phases());
+    Incident unjudged =
+        with(with(failover, Incident::rpoBytes, null), Incident::lossExcluded, null);
+    Incident unmeasuredIncident = with(unjudged, Incident::rtoMs, null);
 
     Outage outage =
         buildReport(
                 rolledBackSwitchover(
-                    IncidentPhase.ORDERED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED),
+                    IncidentPhase.REQUESTED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED),
                 unmeasuredIncident)
             .outages()
             .getFirst();
@@ -104,22 +95,8 @@ class RegionMoveReportTest {
   }
 
   private static Incident runningSwitchover() {
-    List<Incident.Phase> reachedPhases =
-        List.of(
-            new Incident.Phase(IncidentPhase.ORDERED, START_TIME, 0, ""),
-            new Incident.Phase(IncidentPhase.QUIESCED, START_TIME, 0, ""));
-    return new Incident(
-        new UUID(0, 2),
-        "stock",
-        Incident.Kind.SWITCHOVER,
-        Incident.State.RUNNING,
-        START_TIME,
-        null,
-        "stock-eu",
-        null,
-        null,
-        null,
-        reachedPhases);
+    Incident switchover = rolledBackSwitchover(IncidentPhase.REQUESTED, IncidentPhase.QUIESCED);
+    return with(with(switchover, Incident::state, Incident.State.RUNNING), Incident::endedAt, null);
   }
 
   private static RegionMoveReport buildReport(IncidentPhase... phases) {
@@ -155,7 +132,7 @@ class RegionMoveReportTest {
     Member unmovedMember =
         new Member(
             "stock",
-            State.LEFT,
+            State.NOT_MOVED,
             "stock-eu",
             "stock-eu",
             null,
@@ -173,7 +150,7 @@ class RegionMoveReportTest {
             "eu",
             List.of("eu"),
             "new racks",
-            Actor.person("ann"),
+            Actor.user("ann"),
             START_TIME,
             Progress.LEFT_BEHIND,
             false,

@@ -1,12 +1,12 @@
 package org.failoverdashboard.history.domain.charts;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestEvents;
@@ -50,7 +50,7 @@ class ChartAnnotationsTest {
                     other, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu")),
                 events.phaseEvent(
                     incident,
-                    IncidentPhase.ORDERED,
+                    IncidentPhase.REQUESTED,
                     10,
                     Map.of("kind", "SWITCHOVER", "primary", "orders-eu")),
                 events.phaseEvent(
@@ -83,7 +83,7 @@ class ChartAnnotationsTest {
             List.of(
                 events.phaseEvent(
                     incident,
-                    IncidentPhase.ORDERED,
+                    IncidentPhase.REQUESTED,
                     0,
                     Map.of("kind", "DRILL", "primary", "orders-us")),
                 stateChangeEvent(1, "DOWN"),
@@ -97,15 +97,7 @@ class ChartAnnotationsTest {
   @Test
   void pauseAnnotationIncludesActorAndReason() {
     DomainEvent pauseEvent =
-        new DomainEvent(
-            events.nextId(),
-            "cluster:orders",
-            "cluster.paused",
-            START_TIME,
-            Actor.person("ann"),
-            null,
-            "moving the site",
-            Map.of("name", "orders"));
+        events.userEvent("ann", "cluster.paused", "moving the site", Map.of("name", "orders"));
 
     assertThat(ChartAnnotations.of(List.of(pauseEvent)))
         .containsExactly(
@@ -113,14 +105,8 @@ class ChartAnnotationsTest {
   }
 
   private DomainEvent stateChangeEvent(int second, String to) {
-    return new DomainEvent(
-        events.nextId(),
-        "cluster:orders",
-        "node.state_changed",
-        START_TIME.plusSeconds(second),
-        Actor.observer("here"),
-        null,
-        "It happened",
-        Map.of("node", "orders-us", "from", "STREAMING", "to", to));
+    Map<String, Object> payload = Map.of("node", "orders-us", "from", "STREAMING", "to", to);
+    DomainEvent event = events.event("cluster:orders", "node.state_changed", payload);
+    return with(event, DomainEvent::at, START_TIME.plusSeconds(second));
   }
 }

@@ -1,6 +1,7 @@
 package org.failoverdashboard.history.domain.charts;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -65,17 +66,7 @@ class NodeSamplerTest {
   @Test
   void onlyPrimarySamplesIncludeCommitLatency() {
     ClusterView cluster = cluster(node(NodeState.STREAMING, 1, null));
-    ClusterView other =
-        new ClusterView(
-            cluster.id(),
-            cluster.name(),
-            1,
-            new NodeId(new UUID(1, 3)),
-            cluster.diagnosis(),
-            false,
-            List.of(),
-            cluster.nodes(),
-            NOW);
+    ClusterView other = with(cluster, ClusterView::primary, new NodeId(new UUID(1, 3)));
 
     assertThat(sampler.take(List.of(other), NodeSamplerTest::commitTime, NOW, 0))
         .extracting(NodeSample::commitMs)

@@ -1,6 +1,7 @@
 package org.failoverdashboard.history.domain.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.util.Map;
 import java.util.UUID;
@@ -37,7 +38,7 @@ class EventContentTest {
     UUID operationId = events.nextId();
     UUID incident = events.nextId();
     Map<String, Object> payload = Map.of("operation", operationId.toString());
-    DomainEvent startEvent = events.phaseEvent(incident, IncidentPhase.ORDERED, 0, payload);
+    DomainEvent startEvent = events.phaseEvent(incident, IncidentPhase.REQUESTED, 0, payload);
     DomainEvent promotedEvent =
         events.phaseEvent(incident, IncidentPhase.PROMOTED, 5, Map.of()).withRequest(REQUEST_ID);
 
@@ -54,15 +55,7 @@ class EventContentTest {
         events.event(
             "cluster:orders", "operation.ordered", Map.of("operation", operationId.toString()));
     DomainEvent first =
-        new DomainEvent(
-            operationId,
-            operationEvent.stream(),
-            operationEvent.type(),
-            operationEvent.at(),
-            operationEvent.actor(),
-            null,
-            operationEvent.reason(),
-            operationEvent.payload());
+        with(with(operationEvent, DomainEvent::id, operationId), DomainEvent::incident, null);
 
     assertThat(first.cause()).isNull();
     assertThat(first.correlation()).isEqualTo(operationId);

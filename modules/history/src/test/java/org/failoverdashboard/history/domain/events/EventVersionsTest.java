@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.SnapshotPayload;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.playback.PastCluster;
@@ -128,7 +129,7 @@ class EventVersionsTest {
     assertThat(decisionEvents).isNotEmpty();
     for (DomainEvent event : decisionEvents) {
       Map<?, ?> snapshot = (Map<?, ?>) event.payload().get("snapshot");
-      assertThat(SnapshotPayload.read(Objects.requireNonNull(snapshot)).decide().rule())
+      assertThat(RuleTable.decide(SnapshotPayload.read(Objects.requireNonNull(snapshot))).rule())
           .isEqualTo(event.payload().get("rule"));
     }
   }

@@ -1,6 +1,7 @@
 package org.failoverdashboard.history.domain.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,19 +73,7 @@ class HashChainTest {
 
   private static StoredEvent withPayload(StoredEvent event, String payload) {
     EventContent original = event.content();
-    EventContent modified =
-        new EventContent(
-            original.id(),
-            original.stream(),
-            original.type(),
-            original.schemaVersion(),
-            original.at(),
-            original.actor(),
-            original.incident(),
-            original.cause(),
-            original.correlation(),
-            original.reason(),
-            payload);
+    EventContent modified = with(original, EventContent::payload, payload);
     return new StoredEvent(event.position(), event.version(), modified, event.hash());
   }
 }

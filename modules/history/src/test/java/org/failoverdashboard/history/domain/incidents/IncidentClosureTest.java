@@ -80,10 +80,8 @@ class IncidentClosureTest {
   @Test
   void reportedLossOverridesAnEarlierProofAndAnEarlierReview() {
     Incident incident =
-        project(
-            suspectedEvent(),
-            promotedEvent(Map.of("loss_bytes", 0, "loss_excluded", true)),
-            streamingEvent(),
+        failover(
+            Map.of("loss_bytes", 0, "loss_excluded", true),
             report("old", 1, true),
             event(ClosureEvents.LOSS_REVIEWED, Map.of()),
             report("old", 3, true));
@@ -97,7 +95,7 @@ class IncidentClosureTest {
   void switchoverWithoutLossEstimateNeedsNoDataLossReview() {
     Incident incident =
         project(
-            events.phaseEvent(id, IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER")),
+            events.phaseEvent(id, IncidentPhase.REQUESTED, 0, Map.of("kind", "SWITCHOVER")),
             promotedEvent(Map.of()));
 
     assertThat(incident.awaitingProtection()).isTrue();
@@ -131,24 +129,11 @@ class IncidentClosureTest {
 
   @Test
   void closingRequiresProtectionAndReviewAndKeepsEndTime() {
-    DomainEvent waitEndedEvent = event(ClosureEvents.PROTECTION_WAIT_ENDED, Map.of());
     DomainEvent reviewEvent = event(ClosureEvents.LOSS_REVIEWED, Map.of());
 
-    assertThat(
-            project(suspectedEvent(), promotedEvent(Map.of()), streamingEvent(), waitEndedEvent)
-                .open())
-        .isTrue();
-    assertThat(
-            project(suspectedEvent(), promotedEvent(Map.of()), streamingEvent(), reviewEvent)
-                .open())
-        .isTrue();
-    Incident closedIncident =
-        project(
-            suspectedEvent(),
-            promotedEvent(Map.of()),
-            streamingEvent(),
-            reviewEvent,
-            waitEndedEvent);
+    assertThat(failover(Map.of(), waitEndedEvent()).open()).isTrue();
+    assertThat(failover(Map.of(), reviewEvent).open()).isTrue();
+    Incident closedIncident = failover(Map.of(), reviewEvent, waitEndedEvent());
     assertThat(closedIncident.open()).isFalse();
     assertThat(closedIncident.state()).isEqualTo(Incident.State.RESOLVED);
     assertThat(closedIncident.endedAt()).isEqualTo(streamingEvent().at());
@@ -235,16 +220,14 @@ class IncidentClosureTest {
         null);
   }
 
-  private Incident failover(Map<String, Object> loss) {
-    return project(suspectedEvent(), promotedEvent(loss), streamingEvent());
+  private Incident failover(Map<String, Object> loss, DomainEvent... later) {
+    Stream<DomainEvent> phases = Stream.of(suspectedEvent(), promotedEvent(loss), streamingEvent());
+    return project(Stream.concat(phases, Stream.of(later)).toArray(DomainEvent[]::new));
   }
 
   private Incident unverifiedFailover(DomainEvent... later) {
-    DomainEvent promoted =
-        promotedEvent(Map.of("loss", "unknown", "loss_excluded", false, "loss_unverified", true));
-    return project(
-        Stream.concat(Stream.of(suspectedEvent(), promoted, streamingEvent()), Stream.of(later))
-            .toArray(DomainEvent[]::new));
+    return failover(
+        Map.of("loss", "unknown", "loss_excluded", false, "loss_unverified", true), later);
   }
 
   private DomainEvent report(String node, int transactions, boolean lost) {
@@ -274,7 +257,7 @@ class IncidentClosureTest {
 
   private DomainEvent event(String type, Map<String, Object> payload) {
     return new DomainEvent(
-        events.nextId(), "cluster:orders", type, LATER, Actor.person("ann"), id, "Done", payload);
+        events.nextId(), "cluster:orders", type, LATER, Actor.user("ann"), id, "Done", payload);
   }
 
   private Incident project(DomainEvent... history) {

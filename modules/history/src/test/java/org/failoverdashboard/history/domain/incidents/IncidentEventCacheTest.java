@@ -53,7 +53,7 @@ class IncidentEventCacheTest {
         .isEqualTo(openIncidentId);
 
     assertThat(cache.add(events.phaseEvent(openIncidentId, IncidentPhase.RECOVERED, 9, Map.of())))
-        .as("and its end is told")
+        .as("its end is reported")
         .hasValueSatisfying(incident -> assertThat(incident.phases()).hasSize(2));
     cache.add(suspectedEvent(events.nextId()));
     assertThat(cache.incident(openIncidentId)).isEmpty();

@@ -1,13 +1,13 @@
 package org.failoverdashboard.history.domain.incidents;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestEvents;
@@ -114,15 +114,8 @@ class IncidentProjectionTest {
   }
 
   private DomainEvent takenEvent(String name) {
-    return new DomainEvent(
-        events.nextId(),
-        "cluster:orders",
-        IncidentProjection.ASSIGNED_TYPE,
-        TestEvents.START_TIME,
-        Actor.person(name),
-        id,
-        "",
-        Map.of());
+    DomainEvent event = events.userEvent(name, IncidentProjection.ASSIGNED_TYPE, "", Map.of());
+    return with(event, DomainEvent::incident, id);
   }
 
   @Test
@@ -133,7 +126,7 @@ class IncidentProjectionTest {
 
     addPhase(
         IncidentPhase.PROMOTED, 9, Map.of("loss_bytes", 0, "loss", "nothing acknowledged is lost"));
-    assertThat(incident().lossExcluded()).as("as it was told before").isTrue();
+    assertThat(incident().lossExcluded()).as("as reported earlier").isTrue();
   }
 
   @Test
@@ -261,7 +254,7 @@ class IncidentProjectionTest {
 
   @Test
   void requestedSwitchoverIsSwitchoverIncident() {
-    addPhase(IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER", "primary", "orders-eu"));
+    addPhase(IncidentPhase.REQUESTED, 0, Map.of("kind", "SWITCHOVER", "primary", "orders-eu"));
     addPhase(IncidentPhase.QUIESCED, 12, Map.of("node", "orders-eu"));
     assertThat(incident().state()).isEqualTo(State.RUNNING);
     addPhase(IncidentPhase.PROMOTED, 45, Map.of("node", "orders-us", "loss_bytes", 0));
@@ -276,7 +269,7 @@ class IncidentProjectionTest {
 
   @Test
   void abortedSwitchoverEndsIncident() {
-    addPhase(IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER", "primary", "orders-eu"));
+    addPhase(IncidentPhase.REQUESTED, 0, Map.of("kind", "SWITCHOVER", "primary", "orders-eu"));
     addPhase(IncidentPhase.RESTORED, 5_100, Map.of("node", "orders-eu"));
 
     assertThat(incident().state()).isEqualTo(State.RESTORED);
@@ -322,7 +315,7 @@ class IncidentProjectionTest {
 
   @Test
   void measuresSwitchoverFromQuiesceAfterLeaderChange() {
-    addPhase(IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER", "primary", "orders-eu"));
+    addPhase(IncidentPhase.REQUESTED, 0, Map.of("kind", "SWITCHOVER", "primary", "orders-eu"));
     addPhase(IncidentPhase.QUIESCED, 500, Map.of("node", "orders-eu"));
     addPhaseFromOtherInstance(IncidentPhase.WRITABLE, 7_000, Map.of("node", "orders-us"));
 
@@ -346,16 +339,7 @@ class IncidentProjectionTest {
   private void addPhaseFromOtherInstance(
       IncidentPhase phase, double elapsedMs, Map<String, Object> payload) {
     DomainEvent event = events.phaseEvent(id, phase, elapsedMs, payload);
-    history.add(
-        new DomainEvent(
-            event.id(),
-            event.stream(),
-            event.type(),
-            event.at(),
-            event.actor(),
-            id,
-            event.reason(),
-            payload));
+    history.add(with(with(event, DomainEvent::incident, id), DomainEvent::payload, payload));
   }
 
   private void addFailoverPhases() {

@@ -133,7 +133,7 @@ class ReliabilityProjectionTest {
             start,
             start.plusSeconds(30),
             40L,
-            phase(IncidentPhase.ORDERED, start),
+            phase(IncidentPhase.REQUESTED, start),
             phase(IncidentPhase.QUIESCED, start.plusSeconds(1)));
     Incident abortedSwitchover =
         incident(Kind.SWITCHOVER, State.RESTORED, start, start.plusSeconds(5), null);
@@ -161,7 +161,7 @@ class ReliabilityProjectionTest {
                     start,
                     start.plusSeconds(9),
                     null,
-                    phase(IncidentPhase.ORDERED, start))))
+                    phase(IncidentPhase.REQUESTED, start))))
         .extracting(ClusterReliability::downtimeMs)
         .isEqualTo(0L);
   }

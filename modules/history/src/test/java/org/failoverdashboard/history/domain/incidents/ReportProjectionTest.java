@@ -2,6 +2,7 @@ package org.failoverdashboard.history.domain.incidents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.failoverdashboard.fixtures.Records.with;
 
 import java.time.LocalDate;
 import java.util.List;
@@ -11,7 +12,6 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestEvents;
@@ -47,7 +47,7 @@ class ReportProjectionTest {
     assertThat(decision.vetoes())
         .extracting(veto -> veto.get("guard"))
         .containsExactly("cool-down");
-    assertThat(decision.lifted()).containsExactly("cool-down");
+    assertThat(decision.overridden()).containsExactly("cool-down");
     assertThat(decision.candidates()).hasSize(1);
     assertThat(decision.lossBytes()).isZero();
   }
@@ -70,15 +70,10 @@ class ReportProjectionTest {
   void listsUserActionsChronologically() {
     DomainEvent note = userEvent(NoteEvents.NOTE_ADDED, "a fibre was cut", Map.of());
     DomainEvent pauseEvent =
-        new DomainEvent(
-            events.nextId(),
-            "cluster:orders",
-            "cluster.paused",
-            TestEvents.START_TIME.minusSeconds(5),
-            Actor.person("ann"),
-            null,
-            "to be sure",
-            Map.of());
+        with(
+            events.userEvent("ann", "cluster.paused", "to be sure", Map.of()),
+            DomainEvent::at,
+            TestEvents.START_TIME.minusSeconds(5));
 
     ReportProjection projection =
         ReportProjection.of(
@@ -135,15 +130,7 @@ class ReportProjectionTest {
   }
 
   private DomainEvent userEvent(String type, String reason, Map<String, Object> payload) {
-    return new DomainEvent(
-        events.nextId(),
-        "cluster:orders",
-        type,
-        TestEvents.START_TIME,
-        Actor.person("bob"),
-        incident,
-        reason,
-        payload);
+    return with(events.userEvent("bob", type, reason, payload), DomainEvent::incident, incident);
   }
 
   private static ReportProjection project(DomainEvent... incidentEvents) {

@@ -18,6 +18,7 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.SnapshotPayload;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.history.api.playback.DecisionReplay;
 import org.failoverdashboard.history.api.playback.DecisionReplay.Step;
@@ -32,6 +33,7 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -39,6 +41,7 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
+import org.failoverdashboard.regions.domain.PolicyValidator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +52,7 @@ class DecisionReplayerTest {
   private static final Node PRIMARY = node("eu", 1);
   private static final Node STANDBY = node("us", 2);
   private static final Policy LOSS_TOLERANT_POLICY =
-      PolicyForm.fastest(1_000L, 0L, 0L).over(Policy.FASTEST);
+      PolicyValidator.apply(PolicyForm.fastest(1_000L, 0L, 0L), Policy.FASTEST);
 
   private final List<DomainEvent> events = new ArrayList<>();
 
@@ -185,7 +188,7 @@ class DecisionReplayerTest {
   private DecisionReplay redecide(PolicyForm form) {
     return DecisionReplayer.redecide(
         events,
-        recordedPolicy -> form.over(recordedPolicy),
+        recordedPolicy -> PolicyValidator.apply(form, recordedPolicy),
         START_TIME,
         START_TIME.plusSeconds(60),
         true);
@@ -225,7 +228,7 @@ class DecisionReplayerTest {
             false,
             1);
     ClusterObservations observations = new ClusterObservations(cluster, List.of(primary, standby));
-    Diagnosis diagnosis = Diagnosis.of(observations, 0);
+    Diagnosis diagnosis = ClusterDiagnoser.diagnose(observations, 0);
     DecisionSnapshot snapshot =
         new DecisionSnapshot(
             observations,
@@ -233,7 +236,7 @@ class DecisionReplayerTest {
             List.of(new InstanceVote("here", diagnosis.kind())),
             new DecisionContext(true, true, false, Duration.ofHours(1), null, null, null),
             0);
-    events.add(event(offsetMs, snapshot.decide().rule(), SnapshotPayload.of(snapshot)));
+    events.add(event(offsetMs, RuleTable.decide(snapshot).rule(), SnapshotPayload.of(snapshot)));
   }
 
   private static DomainEvent event(long offsetMs, String rule, Map<String, Object> snapshot) {

@@ -156,16 +156,7 @@ class PointInTimeProjectionTest {
   }
 
   private static PastCluster pastView(ClusterView view, String instanceName, Instant observedAt) {
-    return ViewEvents.read(
-        new DomainEvent(
-            new UUID(0, 1),
-            DomainEvent.viewStream(view.name()),
-            ViewEvents.TYPE,
-            observedAt,
-            Actor.observer(instanceName),
-            null,
-            "",
-            ViewEvents.payload(view)));
+    return ViewEvents.read(TestViews.viewEvent(new UUID(0, 1), observedAt, instanceName, view));
   }
 
   private static DomainEvent event(String type, Instant occurredAt, Map<String, Object> payload) {

@@ -1,6 +1,7 @@
 package org.failoverdashboard.history.domain.playback;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 import static org.failoverdashboard.history.TestViews.START_TIME;
 import static org.failoverdashboard.history.TestViews.deadPrimaryView;
 import static org.failoverdashboard.history.TestViews.healthyView;
@@ -33,16 +34,7 @@ class ViewChangeThrottleTest {
   }
 
   private static ClusterView withTag(ClusterView view, String tag) {
-    return new ClusterView(
-        view.id(),
-        view.name(),
-        view.term(),
-        view.primary(),
-        view.diagnosis(),
-        view.paused(),
-        List.of(tag),
-        view.nodes(),
-        view.since());
+    return with(view, ClusterView::tags, List.of(tag));
   }
 
   @Test
@@ -99,24 +91,12 @@ class ViewChangeThrottleTest {
 
   private static List<NodeView> withChangedMetrics(List<NodeView> nodes) {
     return nodes.stream()
-        .map(node ->
-            new NodeView(
-                node.id(),
-                node.name(),
-                node.region(),
-                node.role(),
-                node.state(),
-                "in other words",
-                node.timeline(),
-                new Lsn(5_000),
-                new Lsn(5_000),
-                node.sender(),
-                0L,
-                null,
-                null,
-                Instant.EPOCH,
-                node.since(),
-                null))
+        .map(node -> with(node, NodeView::detail, "in other words"))
+        .map(node -> with(node, NodeView::position, new Lsn(5_000)))
+        .map(node -> with(node, NodeView::replayed, new Lsn(5_000)))
+        .map(node -> with(with(node, NodeView::lagBytes, 0L), NodeView::lagTime, null))
+        .map(node -> with(node, NodeView::roundTrip, null))
+        .map(node -> with(node, NodeView::lastAnswerAt, Instant.EPOCH))
         .toList();
   }
 }

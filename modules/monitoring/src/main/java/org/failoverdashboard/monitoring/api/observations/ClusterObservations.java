@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.api.observations;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +32,7 @@ public record ClusterObservations(
     List<NodeObservations> nodes,
     @Nullable NodeId successor,
     Set<NodeId> replaced,
-    boolean ledElsewhere,
+    @JsonProperty("ledElsewhere") boolean ledElsewhere,
     List<RejoinFailure> rejoinFailures,
     @Nullable Verification verification) {
   /** How far the verification of a restarted primary is. Automatic rejoins wait for its end. */

@@ -2,9 +2,9 @@ package org.failoverdashboard.monitoring.api.observations;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
-import org.failoverdashboard.monitoring.domain.WriteStallDetector;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param evidence the supporting observations, for users
  */
 public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
+  /** An older test write says nothing about the current commit time. */
+  private static final Duration MAX_COMMIT_TIME_AGE = Duration.ofSeconds(30);
 
   public enum Kind {
     /** The primary accepts writes, and all standbys are streaming. */
@@ -93,23 +95,33 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
   }
 
   /**
-   * Diagnoses current or stored observations, using the limits in their cluster's policy.
-   *
-   * @param nowNanos the monotonic clock of the instance that made the observations
-   */
-  public static Diagnosis of(ClusterObservations observations, long nowNanos) {
-    return ClusterDiagnoser.diagnose(observations, nowNanos);
-  }
-
-  /**
    * Returns the commit time of the last test write, excluding network time, or the policy's stall
    * limit if it has not finished. Empty if there was no recent test write.
    *
-   * @param nowNanos as in {@link #of}
+   * @param nowNanos the monotonic clock of the instance that made the observations
    */
   public static Optional<Duration> commitTime(ClusterObservations observations, long nowNanos) {
-    return observations
-        .primary()
-        .flatMap(primary -> WriteStallDetector.commitTime(observations, primary, nowNanos));
+    return observations.primary().flatMap(primary -> commitTime(observations, primary, nowNanos));
+  }
+
+  private static Optional<Duration> commitTime(
+      ClusterObservations cluster, NodeObservations primary, long nowNanos) {
+    Policy policy = cluster.cluster().policy();
+    WriteCheck check = primary.writes().check();
+    if (check == null
+        || check.isExpired(policy, nowNanos)
+        || nowNanos - check.toldNanos() > MAX_COMMIT_TIME_AGE.toNanos()) {
+      return Optional.empty();
+    }
+    return switch (check.result()) {
+      case WriteCheck.Accepted(Duration writeTime) -> {
+        // The write is one statement, so it takes one round trip, like a probe.
+        Duration roundTrip = primary.current().map(ServerState::roundTrip).orElse(Duration.ZERO);
+        yield Optional.of(
+            writeTime.compareTo(roundTrip) > 0 ? writeTime.minus(roundTrip) : Duration.ZERO);
+      }
+      case WriteCheck.Stuck _, WriteCheck.Unconfirmed _ -> Optional.of(policy.writeStallLimit());
+      case WriteCheck.Refused _, WriteCheck.NoRoom _, WriteCheck.Fenced _ -> Optional.empty();
+    };
   }
 }

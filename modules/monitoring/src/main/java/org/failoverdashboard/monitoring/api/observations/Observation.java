@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.api.observations;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -15,7 +16,11 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * @param result the server's state or the failure
  */
 public record Observation(
-    NodeId node, String observer, Instant at, long atNanos, ProbeResult result) {
+    NodeId node,
+    @JsonProperty("observer") String observer,
+    Instant at,
+    long atNanos,
+    ProbeResult result) {
 
   /** Returns the server's state; empty if the probe failed. */
   public Optional<ServerState> answer() {

@@ -1,13 +1,15 @@
 package org.failoverdashboard.monitoring.api.observations;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
+import org.failoverdashboard.regions.api.policy.Policy;
 
 /**
  * The result of the latest test write on a primary.
  *
  * @param toldNanos when the result was recorded, on this instance's monotonic clock
  */
-public record WriteCheck(long toldNanos, Result result) {
+public record WriteCheck(@JsonProperty("toldNanos") long toldNanos, Result result) {
 
   /** The outcome of a test write. */
   public sealed interface Result {}
@@ -50,4 +52,13 @@ public record WriteCheck(long toldNanos, Result result) {
    * @param writers the clients recently found writing there; empty if none
    */
   public record Fenced(boolean held, String writers) implements Result {}
+
+  /** Whether a newer result is overdue. */
+  public boolean isExpired(Policy policy, long nowNanos) {
+    if (policy.writeProbeInterval().isZero()) {
+      return true;
+    }
+    Duration maxCheckAge = policy.writeProbeInterval().plus(policy.writeStallLimit());
+    return nowNanos - toldNanos > 2 * maxCheckAge.toNanos();
+  }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.internal.redis;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -32,7 +33,11 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  *
  * @param at when it was written, on the instance's wall clock
  */
-record SharedViewMessage(String observer, Instant at, ClusterView view, List<Unusable> unusable) {
+record SharedViewMessage(
+    @JsonProperty("observer") String observer,
+    Instant at,
+    ClusterView view,
+    List<Unusable> unusable) {
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .addModule(new JavaTimeModule())

@@ -18,7 +18,7 @@ import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.domain.SimulationValidator.ValidatedSimulation;
 
 /** Stores fault simulations in the control database, where all instances can see them. */
-final class SimulationStore {
+record SimulationStore(DataSource database) {
   /** Why a simulation ended. */
   enum End {
     STOPPED,
@@ -61,12 +61,6 @@ final class SimulationStore {
           + COLUMNS;
 
   private static final JsonMapper JSON = new JsonMapper();
-
-  private final DataSource database;
-
-  SimulationStore(DataSource database) {
-    this.database = database;
-  }
 
   /** Records a new simulation; empty if the limit is reached. */
   Optional<Simulation> insert(

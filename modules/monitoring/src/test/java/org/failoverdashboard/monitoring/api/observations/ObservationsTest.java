@@ -167,26 +167,11 @@ class ObservationsTest {
   void matchesReceiverByApplicationNameUnlessShared() {
     observationScenario.responds("us", withReceiverName("15/main", standbyOf("eu", "0/1000")));
     observationScenario.responds("eu", primary("0/1000", sender("15/MAIN", "async", null)));
-    assertThat(
-            observationScenario
-                .observations()
-                .sends(
-                    observationScenario.observations("eu"), observationScenario.observations("us")))
-        .isTrue();
-    assertThat(
-            observationScenario
-                .observations()
-                .sends(
-                    observationScenario.observations("eu"), observationScenario.observations("ap")))
-        .isFalse();
+    assertThat(sends("eu", "us")).isTrue();
+    assertThat(sends("eu", "ap")).isFalse();
 
     observationScenario.responds("ap", withReceiverName("15/main", standbyOf("eu", "0/1000")));
-    assertThat(
-            observationScenario
-                .observations()
-                .sends(
-                    observationScenario.observations("eu"), observationScenario.observations("us")))
-        .isFalse();
+    assertThat(sends("eu", "us")).isFalse();
   }
 
   @Test
@@ -194,12 +179,7 @@ class ObservationsTest {
     observationScenario.responds("us", withReceiverName("15/main", standbyOf("eu", "0/1000")));
     observationScenario.responds("eu", primary("0/1000", sender("us", "async", null)));
 
-    assertThat(
-            observationScenario
-                .observations()
-                .sends(
-                    observationScenario.observations("eu"), observationScenario.observations("us")))
-        .isTrue();
+    assertThat(sends("eu", "us")).isTrue();
   }
 
   /** For example, an operator disabled synchronous replication and then enabled it again. */
@@ -281,5 +261,11 @@ class ObservationsTest {
 
   private static List<String> otherNodeNames(ClusterObservations observations) {
     return observations.others().stream().map(node -> node.node().name()).toList();
+  }
+
+  private boolean sends(String from, String to) {
+    return observationScenario
+        .observations()
+        .sends(observationScenario.observations(from), observationScenario.observations(to));
   }
 }

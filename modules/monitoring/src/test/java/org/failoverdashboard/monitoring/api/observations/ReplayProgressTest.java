@@ -96,8 +96,8 @@ class ReplayProgressTest {
   @ParameterizedTest(name = "{0}")
   @CsvSource({
     "it is there and holds it, 0/3000, 0/0, 0/3000",
-    "it came back with less, 0/2800, 0/3000, 0/3000",
-    "it is away, , 0/3000, 0/3000"
+    "it returned with less, 0/2800, 0/3000, 0/3000",
+    "it is unavailable, , 0/3000, 0/3000"
   })
   void standbyIsExpectedToHoldSharedNameWalUnlessAnotherDoes(
       String description, @Nullable String usPosition, String apExpectedLsn, String usExpectedLsn) {

@@ -9,16 +9,13 @@ import java.util.List;
 import java.util.Random;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.monitoring.Monitors;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.ServerStates;
-import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.views.LagAnalysis;
 import org.failoverdashboard.monitoring.api.views.LagCause;
 import org.failoverdashboard.monitoring.api.views.LagForecast;
@@ -38,17 +35,7 @@ class LagAnalyzerTest {
   private final ManualTime time = new ManualTime();
   private final Cluster cluster = ObservationScenario.cluster("a", "b", "c");
   private final NodeId standby = cluster.nodes().get(1).id();
-  private final ClusterMonitor monitor =
-      new ClusterMonitor(
-          cluster,
-          new ClusterMonitor.MonitoringListener() {
-            @Override
-            public void observed(ClusterObserved observed) {}
-
-            @Override
-            public void changed(ClusterView before, ClusterViewChanged after) {}
-          },
-          time);
+  private final ClusterMonitor monitor = Monitors.of(cluster, time);
 
   private long end = MB;
   private long receiveLsn = MB;
@@ -230,27 +217,19 @@ class LagAnalyzerTest {
   }
 
   private ServerState standbyState() {
-    return new ServerState(
+    return ServerStates.state(
         true,
-        1,
         new Lsn(receiveLsn),
-        new Lsn(replayLsn),
-        ServerStates.standbyOf("a", "0/0").receiver(),
-        List.of(sender("c", receiveLsn)),
-        false,
-        "",
-        "on",
-        paused,
-        true,
-        "7",
-        180_006,
-        time.now(),
-        startedAt,
-        Duration.ZERO,
-        "b",
-        ReplayProgress.of(new Lsn(receiveLsn), new Lsn(replayLsn), "", delay),
-        null,
-        null);
+        it -> {
+          it.replayed = new Lsn(replayLsn);
+          it.receiver = ServerStates.standbyOf("a", "0/0").receiver();
+          it.senders = List.of(sender("c", receiveLsn));
+          it.replayPaused = paused;
+          it.serverClock = time.now();
+          it.startedAt = startedAt;
+          it.receiverName = "b";
+          it.recovery = ReplayProgress.of(new Lsn(receiveLsn), new Lsn(replayLsn), "", delay);
+        });
   }
 
   private ServerState.Sender sender(String name, long sentLsn) {
@@ -266,9 +245,7 @@ class LagAnalyzerTest {
   }
 
   private void observe(int node, ProbeResult result) {
-    monitor.observed(
-        new Observation(
-            cluster.nodes().get(node).id(), "test", time.now(), time.nanoTime(), result));
+    Monitors.observe(monitor, cluster.nodes().get(node), result, time);
   }
 
   private NodeView view(int node) {

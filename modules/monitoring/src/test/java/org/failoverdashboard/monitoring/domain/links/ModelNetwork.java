@@ -16,6 +16,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.monitoring.ServerStates;
 import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.links.RecoveryStatus;
@@ -32,7 +34,6 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
@@ -275,45 +276,23 @@ final class ModelNetwork {
         standby || !streaming
             ? List.of()
             : cluster.nodes().stream().skip(1).map(it -> senders.get(it.name())).toList();
-    return new ServerState(
+    return ServerStates.state(
         standby,
-        1,
         lsn,
-        lsn,
-        null,
-        streams,
-        false,
-        synchronousStandbyNames,
-        "on",
-        false,
-        true,
-        "7",
-        180_000,
-        Instant.EPOCH,
-        Instant.EPOCH,
-        roundTrip,
-        null,
-        null,
-        null,
-        null);
+        it -> {
+          it.senders = streams;
+          it.standbyNames = synchronousStandbyNames;
+          it.roundTrip = roundTrip;
+        });
+  }
+
+  private static Node node(int cluster, int region) {
+    HostPort address = new HostPort("c" + cluster + "-r" + region, 5432);
+    return NodeFixtures.node(new UUID(cluster, region), address.host(), "r" + region, address);
   }
 
   private static Cluster cluster(int number) {
-    List<Node> nodes =
-        Stream.of(3, 1, 2)
-            .map(region -> {
-              HostPort address = new HostPort("c" + number + "-r" + region, 5432);
-              return new Node(
-                  new NodeId(new UUID(number, region)),
-                  address.host(),
-                  "r" + region,
-                  address,
-                  address,
-                  Promotion.ALLOWED,
-                  0,
-                  false);
-            })
-            .toList();
+    List<Node> nodes = Stream.of(3, 1, 2).map(region -> node(number, region)).toList();
     return new Cluster(
         new ClusterId(new UUID(number, 0)),
         "c" + number,

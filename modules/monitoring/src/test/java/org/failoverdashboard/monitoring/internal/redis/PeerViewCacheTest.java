@@ -11,8 +11,6 @@ import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
 import org.junit.jupiter.api.Test;
 
 class PeerViewCacheTest {
@@ -30,7 +28,7 @@ class PeerViewCacheTest {
     PeerView peerView = cache.all().getFirst();
     assertThat(peerView.observer()).isEqualTo("two");
     assertThat(peerView.name()).isEqualTo("orders");
-    assertThat(peerView.diagnosis()).isEqualTo(diagnosis().kind());
+    assertThat(peerView.diagnosis()).isEqualTo(observationScenario.diagnosis().kind());
     assertThat(peerView.unusable()).hasSize(1);
     assertThat(peerView.unusable().getFirst().kind()).isEqualTo(FailureKind.REFUSED);
   }
@@ -58,7 +56,8 @@ class PeerViewCacheTest {
 
   @Test
   void mapsUnrecognizedDiagnosisToUnknown() {
-    cache.onMessage(messageFrom("two").replace(diagnosis().kind().name(), "BEWITCHED"));
+    cache.onMessage(
+        messageFrom("two").replace(observationScenario.diagnosis().kind().name(), "BEWITCHED"));
 
     assertThat(cache.all().getFirst().diagnosis()).isEqualTo(Diagnosis.Kind.UNKNOWN);
   }
@@ -75,28 +74,11 @@ class PeerViewCacheTest {
     assertThat(cache.all()).isEmpty();
   }
 
-  private Diagnosis diagnosis() {
-    return ClusterDiagnoser.diagnose(
-        observationScenario.observations(), observationScenario.nowNanos());
-  }
-
   private String messageFrom(String instanceName) {
     observationScenario.responds("eu", primary("0/2000"));
-    var cluster = observationScenario.observations().cluster();
-    ClusterView view =
-        new ClusterView(
-            cluster.id(),
-            cluster.name(),
-            cluster.term(),
-            cluster.primary(),
-            diagnosis(),
-            cluster.paused(),
-            List.of(),
-            List.of(),
-            observationScenario.now());
     return SharedViewMessage.create(
             instanceName,
-            view,
+            observationScenario.view(),
             observationScenario.observations(),
             observationScenario.nowNanos(),
             observationScenario.now())

@@ -16,6 +16,7 @@ import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
 import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.fixtures.InlineRedisClient;
 
 /** Runs real Redis processes as a Sentinel group or a Redis Cluster. */
 final class RedisProcesses implements AutoCloseable {

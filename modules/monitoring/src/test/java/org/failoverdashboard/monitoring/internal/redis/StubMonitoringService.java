@@ -14,7 +14,6 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
-import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -24,17 +23,7 @@ record StubMonitoringService(ObservationScenario scene) implements MonitoringSer
   /** Records another probe of the primary and returns the view. */
   ClusterView view() {
     scene.responds("eu", primary("0/2000"));
-    Cluster cluster = scene.observations().cluster();
-    return new ClusterView(
-        cluster.id(),
-        cluster.name(),
-        cluster.term(),
-        cluster.primary(),
-        ClusterDiagnoser.diagnose(scene.observations(), scene.nowNanos()),
-        cluster.paused(),
-        List.of(),
-        List.of(),
-        scene.now());
+    return scene.view();
   }
 
   /** Returns the view's Redis key. */
@@ -44,10 +33,7 @@ record StubMonitoringService(ObservationScenario scene) implements MonitoringSer
 
   @Override
   public List<ClusterObserved> all() {
-    return List.of(
-        new ClusterObserved(
-            scene.observations(),
-            ClusterDiagnoser.diagnose(scene.observations(), scene.nowNanos())));
+    return List.of(new ClusterObserved(scene.observations(), scene.diagnosis()));
   }
 
   @Override

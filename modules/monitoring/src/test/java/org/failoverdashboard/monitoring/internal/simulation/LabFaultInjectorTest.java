@@ -133,7 +133,7 @@ class LabFaultInjectorTest {
         Duration.ofSeconds(2),
         Instant.EPOCH,
         Instant.EPOCH.plusSeconds(60),
-        Actor.person("admin"),
+        Actor.user("admin"),
         "exercise",
         places);
   }

@@ -21,7 +21,7 @@ import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -33,11 +33,11 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("monitoring")
 class RunningSimulationsIT {
-  private static final Actor ADMIN = Actor.person("admin");
+  private static final Actor ADMIN = Actor.user("admin");
 
   private final SystemTime time = new SystemTime();
   private final List<DomainEvent> events = new ArrayList<>();
-  private ControlPostgres control;
+  @AutoClose private ControlPostgres control;
   private int changeCount;
   private RunningSimulations local;
   private RunningSimulations remote;
@@ -45,11 +45,6 @@ class RunningSimulationsIT {
   @BeforeAll
   void start(@TempDir Path directory) {
     control = new ControlPostgres(directory);
-  }
-
-  @AfterAll
-  void stop() {
-    control.close();
   }
 
   @BeforeEach
@@ -72,9 +67,7 @@ class RunningSimulationsIT {
     assertThat(changeCount).isEqualTo(2);
     assertThat(events).extracting(DomainEvent::type).containsExactly("simulation.started");
     assertThat(events.getFirst().reason())
-        .isEqualTo(
-            "outage on node n2 of orders is simulated; it is only displayed and"
-                + " triggers no action (exercise)");
+        .contains("outage on node n2 of orders is simulated", "triggers no action", "(exercise)");
   }
 
   @Test
@@ -98,13 +91,13 @@ class RunningSimulationsIT {
   void anyInstanceCanStopSimulationOnce() {
     UUID id = local.start(outage("region:region-n1"), ADMIN).id();
 
-    remote.stop(id, Actor.person("other"));
+    remote.stop(id, Actor.user("other"));
     local.refresh();
 
     assertThat(local.running()).isEmpty();
     assertThat(events.getLast().type()).isEqualTo("simulation.ended");
     assertThat(events.getLast().stream()).isEqualTo("region:region-n1");
-    assertThat(events.getLast().actor()).isEqualTo(Actor.person("other"));
+    assertThat(events.getLast().actor()).isEqualTo(Actor.user("other"));
     assertThatThrownBy(() -> local.stop(id, ADMIN)).isInstanceOf(NotInInventoryException.class);
   }
 

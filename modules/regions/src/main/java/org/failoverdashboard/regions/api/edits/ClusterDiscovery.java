@@ -2,11 +2,7 @@ package org.failoverdashboard.regions.api.edits;
 
 import java.util.List;
 import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
-import org.failoverdashboard.regions.api.postgres.ServerFacts;
-import org.failoverdashboard.regions.api.postgres.TopologyWalker;
-import org.failoverdashboard.regions.domain.DiscoveryForms;
 import org.jspecify.annotations.Nullable;
 
 /** Discovers all nodes of a cluster, starting from one of them. */
@@ -31,13 +27,6 @@ public interface ClusterDiscovery {
    * @throws InvalidInputException if the given node cannot be queried
    */
   DiscoveredCluster discover(DiscoveryForm form);
-
-  /** Discovers a cluster through the caller's own access to its servers, such as SSH. */
-  static DiscoveredCluster discover(
-      DiscoveryForm form, HostPort start, ServerFacts first, TopologyWalker.FactsQuery query) {
-    return DiscoveryForms.proposal(
-        form, new TopologyWalker(query, DiscoveryForms.addresses(form)).from(start, first), true);
-  }
 
   /**
    * Returns the setup that lets Failover Dashboard connect to and manage the servers. Does not

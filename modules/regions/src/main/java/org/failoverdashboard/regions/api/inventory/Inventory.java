@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 
 /**
  * Provides the monitored regions and clusters. It is served from memory, so it remains available
@@ -17,6 +18,12 @@ public interface Inventory {
   Optional<Cluster> cluster(ClusterId id);
 
   Optional<Cluster> cluster(String name);
+
+  /** Returns the cluster, or throws {@link NotInInventoryException}. */
+  default Cluster requireCluster(String name) {
+    return cluster(name)
+        .orElseThrow(() -> new NotInInventoryException("There is no cluster called " + name + "."));
+  }
 
   /**
    * Returns a node's credentials.

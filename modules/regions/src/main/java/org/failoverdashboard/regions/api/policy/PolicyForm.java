@@ -3,8 +3,6 @@ package org.failoverdashboard.regions.api.policy;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.List;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.regions.domain.PolicyValidator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,14 +72,5 @@ public record PolicyForm(
     TimingProfile timingProfile = TimingProfile.of(profile);
     return PolicyField.toPolicy(
         this, timingProfile == null ? fallback : timingProfile.applyTo(fallback));
-  }
-
-  /**
-   * Validates the form and applies it like {@link #or}.
-   *
-   * @throws InvalidInputException listing every invalid field
-   */
-  public Policy over(Policy fallback) {
-    return PolicyValidator.changed(fallback, this);
   }
 }

@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.postgres.ServerFacts.Standby;
-import org.failoverdashboard.regions.domain.NodeValidator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -212,7 +211,7 @@ public final class TopologyWalker {
   }
 
   private static boolean canBeDeclared(HostPort address) {
-    return NodeValidator.address(address.toString()) != null;
+    return HostPort.parseWithPort(address.toString()) != null;
   }
 
   /** Reports missing standbys by count per name, and missing upstreams if no primary was found. */

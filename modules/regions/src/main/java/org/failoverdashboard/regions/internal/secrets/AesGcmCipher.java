@@ -9,11 +9,11 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.UUID;
 import javax.crypto.Cipher;
-import javax.crypto.KDF;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.HKDFParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.secrets.Sha256;
 
 /**
  * Encrypts secrets with AES-256-GCM (NIST SP 800-38D), using a key derived from the secret key by
@@ -29,7 +29,7 @@ final class AesGcmCipher {
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
   private static final int KEY_BYTES = 32;
-  private static final byte[] LABEL = "failover-dashboard node passwords v1".getBytes(US_ASCII);
+  private static final String LABEL = "failover-dashboard node passwords v1";
 
   private final SecretKey key;
   private final SecureRandom random;
@@ -56,12 +56,10 @@ final class AesGcmCipher {
       if (keyBytes.length != KEY_BYTES) {
         throw invalidKey(setting);
       }
-      var parameters = HKDFParameterSpec.ofExtract().addIKM(keyBytes).thenExpand(LABEL, KEY_BYTES);
-      return new AesGcmCipher(KDF.getInstance("HKDF-SHA256").deriveKey("AES", parameters), random);
+      return new AesGcmCipher(
+          new SecretKeySpec(Sha256.deriveKey(keyBytes, LABEL, KEY_BYTES), "AES"), random);
     } catch (IllegalArgumentException invalidBase64) {
       throw invalidKey(setting);
-    } catch (GeneralSecurityException cryptoFailure) {
-      throw new IllegalStateException("This JVM does not support HKDF-SHA256", cryptoFailure);
     }
   }
 

@@ -15,7 +15,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.secrets.MissingSecretException;
-import org.failoverdashboard.regions.api.secrets.SecretTools.KeyRotationResult;
+import org.failoverdashboard.regions.standalone.SecretTools.KeyRotationResult;
 
 /**
  * Re-encrypts all stored secrets with a new key.

@@ -10,11 +10,11 @@ import java.security.cert.CertificateException;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.function.Predicate;
+import org.failoverdashboard.common.errors.ExceptionCauses;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.regions.internal.ExceptionCauses;
 import org.jspecify.annotations.Nullable;
 
 /** Translates a connection failure into a validation error on the responsible node field. */
@@ -33,8 +33,7 @@ final class ConnectionErrorTranslator {
   }
 
   private static @Nullable Violation fromSocketError(SQLException failure, HostPort address) {
-    Throwable cause = failure.getCause();
-    for (int depth = 0; cause != null && depth < ExceptionCauses.MAX_DEPTH; depth++) {
+    for (Throwable cause : ExceptionCauses.of(failure).skip(1).toList()) {
       switch (cause) {
         case UnknownHostException _ -> {
           return new Violation(
@@ -59,7 +58,7 @@ final class ConnectionErrorTranslator {
         case EOFException _ -> {
           return new Violation("port", notPostgresqlMessage(address));
         }
-        default -> cause = cause.getCause();
+        default -> {}
       }
     }
     if (HOSTNAME_MISMATCH.test(Sql.errorSummary(failure))) {

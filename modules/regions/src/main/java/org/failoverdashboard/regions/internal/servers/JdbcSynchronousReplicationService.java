@@ -34,7 +34,6 @@ import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
-import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -88,7 +87,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   @Override
   public String enable(String name, SynchronousChoice choice, Actor actor)
       throws InterruptedException {
-    Cluster cluster = requireCluster(name);
+    Cluster cluster = inventory.requireCluster(name);
     choice.requireComplete(cluster);
     List<Server> servers = new ArrayList<>();
     ReplacedSettings settingsStore = new ReplacedSettings(controlDatabase);
@@ -151,12 +150,6 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
     enableOnNode(primary, plan, desiredCluster);
     changePolicy(name, now -> choice.applyTo(now).policy(), actor);
     return standbyNames;
-  }
-
-  private Cluster requireCluster(String name) {
-    return inventory
-        .cluster(name)
-        .orElseThrow(() -> new NotInInventoryException("There is no cluster " + name + "."));
   }
 
   private static Server inspectServer(Node node, Connection server) throws SQLException {
@@ -276,7 +269,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
 
   @Override
   public List<String> revert(String name, Actor actor) {
-    Cluster cluster = requireCluster(name);
+    Cluster cluster = inventory.requireCluster(name);
     requireAccepted(
         name, cluster.policy().with(PolicyField.SYNCHRONOUS_GOAL, SynchronousGoal.NONE), actor);
     // The standbys must keep the setting for as long as the primary has it.
@@ -406,7 +399,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
 
   /** Reloads the policy, which may have changed while the standbys reconnected. */
   private void changePolicy(String name, Function<Cluster, Policy> change, Actor actor) {
-    Cluster now = requireCluster(name);
+    Cluster now = inventory.requireCluster(name);
     PolicyForm policy = PolicyForm.of(change.apply(now));
     editor.edit(
         new InventoryEdit.ReplacePolicy(name, now.version(), policy),

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.ExceptionCauses;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.internal.ExceptionCauses;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the settings that were replaced when synchronous replication was enabled. */

@@ -67,7 +67,7 @@ class NodePasswordsTest {
 
   @Test
   void rejectsFileOutsideDirectory(@TempDir Path otherDirectory) throws IOException {
-    Path outsideFile = Files.writeString(otherDirectory.resolve("pw"), "of somebody else\n");
+    Path outsideFile = Files.writeString(otherDirectory.resolve("pw"), "of another user\n");
     Path link = Files.createSymbolicLink(directory.resolve("link"), outsideFile);
     Path siblingFile = Path.of(directory + "-more").resolve("pw");
 

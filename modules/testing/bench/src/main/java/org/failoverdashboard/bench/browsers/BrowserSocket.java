@@ -3,7 +3,6 @@ package org.failoverdashboard.bench.browsers;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.List;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One browser's WebSocket. It is used by the thread of its {@link SocketLoop} only. */
@@ -11,9 +10,6 @@ final class BrowserSocket implements FrameParser.Sink {
   private final SocketLoop loop;
   private final SocketChannel channel;
   private final FrameParser frameParser = new FrameParser(this);
-
-  /** Is told of every message with the time it came, in µs since 1970; null for most. */
-  private final @Nullable BiConsumer<ReceivedPush, Long> reader;
 
   /** The last number heard; negative before the snapshot. */
   private long lastSequence = -1;
@@ -24,11 +20,9 @@ final class BrowserSocket implements FrameParser.Sink {
   private volatile boolean joined;
   private volatile @Nullable String closeReason;
 
-  BrowserSocket(
-      SocketLoop loop, SocketChannel channel, @Nullable BiConsumer<ReceivedPush, Long> reader) {
+  BrowserSocket(SocketLoop loop, SocketChannel channel) {
     this.loop = loop;
     this.channel = channel;
-    this.reader = reader;
   }
 
   SocketChannel channel() {
@@ -70,9 +64,6 @@ final class BrowserSocket implements FrameParser.Sink {
     counts.bytes += length;
     for (ReceivedPush push : messages) {
       onMessage(push, counts);
-      if (reader != null) {
-        reader.accept(push, loop.nowMicros());
-      }
     }
   }
 
@@ -114,7 +105,7 @@ final class BrowserSocket implements FrameParser.Sink {
     }
     counts.lost += push.seq() - lastSequence - 1;
     counts.changes++;
-    counts.latency.record(loop.nowMicros() - push.atMicros());
+    counts.latency.recordValue(Math.max(0, loop.nowMicros() - push.atMicros()));
     lastSequence = push.seq();
   }
 }

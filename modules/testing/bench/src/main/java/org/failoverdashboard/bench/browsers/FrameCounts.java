@@ -1,13 +1,15 @@
 package org.failoverdashboard.bench.browsers;
 
-import org.failoverdashboard.bench.Histogram;
+import org.HdrHistogram.Histogram;
 
 /**
  * Counts the WebSocket frames received in an interval. One thread updates it and then passes it to
  * the reader.
  */
 public final class FrameCounts {
-  public final Histogram latency = new Histogram();
+  /** In µs. */
+  public final Histogram latency = new Histogram(3);
+
   public long frames;
   public long bytes;
   public long changes;

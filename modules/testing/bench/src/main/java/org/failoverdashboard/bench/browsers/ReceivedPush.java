@@ -17,21 +17,13 @@ import java.util.Set;
  * @param json the whole message. Cached JSON trees would make garbage collection pause the load
  *     generator, which would count as latency
  */
-public record ReceivedPush(String type, long seq, long atMicros, int parts, String json) {
+record ReceivedPush(String type, long seq, long atMicros, int parts) {
   private static final Set<String> UNNUMBERED_TYPES = Set.of("pulse", "numbers", "resumed", "part");
   private static final JsonMapper JSON = new JsonMapper();
 
   /** Whether it has a number of its own: what is sent without one is said again anyway. */
   boolean isNumbered() {
     return !UNNUMBERED_TYPES.contains(type);
-  }
-
-  public JsonNode body() {
-    try {
-      return JSON.readTree(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /** The messages of one frame, in their order. */
@@ -51,8 +43,7 @@ public record ReceivedPush(String type, long seq, long atMicros, int parts, Stri
         message.path("type").asText(),
         message.path("seq").asLong(),
         toEpochMicros(message.path("at").asText()),
-        message.path("parts").asInt(),
-        message.toString());
+        message.path("parts").asInt());
   }
 
   static long toEpochMicros(String instant) {

@@ -13,12 +13,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.jspecify.annotations.Nullable;
 
 /** Many browsers with an open WebSocket each, in this JVM. */
 public final class SimulatedBrowsers implements AutoCloseable {
@@ -30,9 +28,6 @@ public final class SimulatedBrowsers implements AutoCloseable {
   private final CommandContext commandContext;
   private final List<SocketLoop> loops = new ArrayList<>();
 
-  /** Of those that are read in full: it takes long enough for others to wait behind it. */
-  private final SocketLoop readerLoop;
-
   private final List<BrowserSocket> sockets = new ArrayList<>();
   private int nextLoopIndex;
 
@@ -42,7 +37,6 @@ public final class SimulatedBrowsers implements AutoCloseable {
     for (int i = 0; i < LOOP_COUNT; i++) {
       loops.add(SocketLoop.start("browsers-" + i, commandContext.time()));
     }
-    readerLoop = SocketLoop.start("readers", commandContext.time());
   }
 
   /** Opens that many and waits until each got its snapshot. */
@@ -52,31 +46,11 @@ public final class SimulatedBrowsers implements AutoCloseable {
         Executors.newFixedThreadPool(OPEN_BATCH_SIZE, Thread.ofVirtual().factory())) {
       for (int i = 0; i < count; i++) {
         SocketLoop loop = loops.get(nextLoopIndex++ % LOOP_COUNT);
-        pendingSockets.add(CompletableFuture.supplyAsync(() -> open(loop, null, 0), executor));
+        pendingSockets.add(CompletableFuture.supplyAsync(() -> open(loop), executor));
       }
     }
     pendingSockets.forEach(future -> sockets.add(future.join()));
     awaitJoined();
-  }
-
-  /**
-   * Opens one more, which does not count in {@link #restart}.
-   *
-   * @param reader is told of every message and when it came, in µs since 1970; on another thread
-   * @param receiveBuffer of its socket in bytes; 0 for what the system gives
-   */
-  public Member openOne(BiConsumer<ReceivedPush, Long> reader, int receiveBuffer) {
-    BrowserSocket socket = open(readerLoop, reader, receiveBuffer);
-    sockets.add(socket);
-    awaitJoined();
-    return new Member(socket, readerLoop);
-  }
-
-  /** One of them that can be told not to read. */
-  public record Member(BrowserSocket listener, SocketLoop loop) {
-    public void reads(boolean reading) {
-      loop.setReading(listener, reading);
-    }
   }
 
   /** What all that {@link #open} has opened received since the last call. */
@@ -111,19 +85,15 @@ public final class SimulatedBrowsers implements AutoCloseable {
     }
   }
 
-  private BrowserSocket open(
-      SocketLoop loop, @Nullable BiConsumer<ReceivedPush, Long> reader, int receiveBuffer) {
+  private BrowserSocket open(SocketLoop loop) {
     try {
       SocketChannel channel = SocketChannel.open();
-      if (receiveBuffer > 0) {
-        channel.setOption(StandardSocketOptions.SO_RCVBUF, receiveBuffer);
-      }
       channel.connect(
           new InetSocketAddress(session.program().getHost(), session.program().getPort()));
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       channel.write(ByteBuffer.wrap(handshakeRequest().getBytes(StandardCharsets.US_ASCII)));
       ByteBuffer leftoverBytes = readHandshakeResponse(channel);
-      BrowserSocket socket = new BrowserSocket(loop, channel, reader);
+      BrowserSocket socket = new BrowserSocket(loop, channel);
       loop.add(socket, leftoverBytes);
       return socket;
     } catch (IOException e) {
@@ -168,6 +138,5 @@ public final class SimulatedBrowsers implements AutoCloseable {
   @Override
   public void close() {
     loops.forEach(SocketLoop::close);
-    readerLoop.close();
   }
 }

@@ -89,16 +89,6 @@ final class SocketLoop implements AutoCloseable {
     });
   }
 
-  /** From now on it reads nothing, as a suspended browser; or it reads again. */
-  void setReading(BrowserSocket socket, boolean reading) {
-    submit(() -> {
-      SelectionKey key = socket.channel().keyFor(selector);
-      if (key != null && key.isValid()) {
-        key.interestOps(reading ? SelectionKey.OP_READ : 0);
-      }
-    });
-  }
-
   private void submit(Runnable task) {
     tasks.add(task);
     selector.wakeup();

@@ -1,6 +1,7 @@
 package org.failoverdashboard.bench.campaign;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.regions.PacketDelay;
+import org.failoverdashboard.bench.regions.Sandbox;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import picocli.CommandLine.Option;
@@ -86,8 +88,9 @@ public final class CampaignBench {
     shapes.forEach(shape -> context.console().print("seed " + shape.seed() + ": " + shape));
     context.console().print("Setting up the hosts. Logs and timelines are in " + logs);
     List<ClusterRounds> clusters = new ArrayList<>();
-    try (Installation installation = new Installation(context, instances, logs)) {
-      setUp(installation)
+    Sandbox sandbox = new Sandbox(context, "campaign.sh", logs, Duration.ofSeconds(1));
+    try (Installation installation = new Installation(sandbox, instances)) {
+      setUp(sandbox, installation)
           .forEach(servers -> clusters.add(new ClusterRounds(context, installation, servers)));
       Workers.inParallel(clusters, ClusterRounds::start);
       playAll(clusters);
@@ -106,15 +109,15 @@ public final class CampaignBench {
     context.console().print("All claims held in " + results.size() + " rounds.");
   }
 
-  private List<ClusterServers> setUp(Installation installation) {
+  private List<ClusterServers> setUp(Sandbox sandbox, Installation installation) {
     List<ClusterServers> clusters = new CopyOnWriteArrayList<>();
     List<Runnable> tasks = new ArrayList<>(List.of(installation::start));
     shapes.forEach(shape ->
-        tasks.add(() ->
-            clusters.add(ClusterServers.install(context, shape, shapes.indexOf(shape) + 1, logs))));
+        tasks.add(
+            () -> clusters.add(ClusterServers.install(sandbox, shape, shapes.indexOf(shape) + 1))));
     Workers.inParallel(tasks, Runnable::run);
     PacketDelay.start(List.of(90, 140, 65));
-    Host.runScript(context, List.of("delay"));
+    sandbox.run(List.of("delay"));
     installation.protect(clusters);
     return clusters;
   }

@@ -4,31 +4,28 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.bench.campaign.Evidence.Write;
 import org.failoverdashboard.bench.campaign.Shape.Trait;
+import org.failoverdashboard.bench.regions.Sandbox;
 import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.launcher.CommandContext;
-import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.lab.SqlClient;
 
 /** Installs the servers of a shape, and asks them directly for their state. */
 record ClusterServers(Shape shape, List<Host> nodes) {
   /**
    * @param position of the cluster in its installation, from 1
    */
-  static ClusterServers install(CommandContext context, Shape shape, int position, Path logs) {
+  static ClusterServers install(Sandbox sandbox, Shape shape, int position) {
     List<Host> nodes = new ArrayList<>();
     for (int region : shape.regions()) {
       int number = nodes.size() + 1;
       String name = shape.cluster() + "n" + number;
-      Host node = new Host(context, name, region, 10 * position + number, logs.resolve(name));
+      Host node = new Host(sandbox, name, region, 10 * position + number);
       nodes.add(node);
       node.run(
           "create",
@@ -51,21 +48,16 @@ record ClusterServers(Shape shape, List<Host> nodes) {
 
   /** The role's limit stands for a pool. Without it, blocked commits take every connection. */
   private static void createSchema(Host primary, Shape shape) {
-    try (Connection connection = DriverManager.getConnection(url(primary))) {
-      Sql.execute(
-          connection,
-          "create role replicator login replication password 'fault-campaign'",
-          "create role app login connection limit "
-              + (shape.has(Trait.FEW_FREE_CONNECTIONS) ? -1 : 50),
-          "create table ledger (id bigint primary key)",
-          "create table accounts as select id, 0 balance from generate_series(1, 60000) id",
-          "alter table accounts add primary key (id)",
-          "create table documents (body text)",
-          "grant all on ledger, accounts, documents to app");
-    } catch (SQLException failure) {
-      throw new LauncherException(
-          "Cannot create the tables on " + primary.name() + ": " + failure.getMessage(), failure);
-    }
+    sql(primary)
+        .execute(
+            "create role replicator login replication password 'fault-campaign'",
+            "create role app login connection limit "
+                + (shape.has(Trait.FEW_FREE_CONNECTIONS) ? -1 : 50),
+            "create table ledger (id bigint primary key)",
+            "create table accounts as select id, 0 balance from generate_series(1, 60000) id",
+            "alter table accounts add primary key (id)",
+            "create table documents (body text)",
+            "grant all on ledger, accounts, documents to app");
   }
 
   Host node(String name) {
@@ -99,12 +91,11 @@ record ClusterServers(Shape shape, List<Host> nodes) {
   }
 
   Set<Long> storedIds(String primary) {
-    try (Connection connection = DriverManager.getConnection(url(node(primary)))) {
-      return new HashSet<>(Sql.list(connection, "select id from ledger", row -> row.getLong(1)));
-    } catch (SQLException failure) {
-      throw new LauncherException(
-          "Cannot read the rows of " + primary + ": " + failure.getMessage(), failure);
-    }
+    return Set.copyOf(sql(node(primary)).numbers("select id from ledger"));
+  }
+
+  private static SqlClient sql(Host node) {
+    return new SqlClient(() -> DriverManager.getConnection(url(node)));
   }
 
   private static String url(Host node) {

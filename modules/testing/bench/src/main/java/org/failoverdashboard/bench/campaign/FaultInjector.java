@@ -48,7 +48,7 @@ final class FaultInjector {
     this.clients = clients;
     this.claims = claims;
     this.primary = primary;
-    leader = members(installation.get("/api/v1/observers"), it -> it.path("leads").asBoolean());
+    leader = members(installation.get("/api/v1/instances"), it -> it.path("leads").asBoolean());
     controlPrimary =
         members(
             installation.get("/api/v1/group").at("/group/members"),

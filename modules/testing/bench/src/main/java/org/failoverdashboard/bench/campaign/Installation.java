@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -20,9 +19,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.regions.Sandbox;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.LabException;
-import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 
 /** The instances and HAProxy, set up with the commands of the manual. */
@@ -30,7 +29,7 @@ final class Installation implements AutoCloseable {
   /** The status of a request that failed or timed out. */
   static final int NO_RESPONSE = 0;
 
-  private final CommandContext context;
+  private final Sandbox sandbox;
   private final List<Host> members;
   private final List<DashboardClient> clients;
   private final Host haproxy;
@@ -40,12 +39,11 @@ final class Installation implements AutoCloseable {
   private String haproxyConfiguration = "";
   private final AtomicLong reloads = new AtomicLong();
 
-  Installation(CommandContext context, int instances, Path logs) {
-    this.context = context;
+  Installation(Sandbox sandbox, int instances) {
+    this.sandbox = sandbox;
     members =
         IntStream.rangeClosed(1, instances)
-            .mapToObj(region ->
-                new Host(context, "member" + region, region, 2, logs.resolve("member" + region)))
+            .mapToObj(region -> new Host(sandbox, "member" + region, region, 2))
             .toList();
     clients =
         members.stream()
@@ -53,8 +51,8 @@ final class Installation implements AutoCloseable {
                 DashboardClient.of(
                     URI.create("http://" + member.address() + ":9080"), "fault-campaign"))
             .toList();
-    haproxy = new Host(context, "haproxy", 4, 2, logs.resolve("haproxy"));
-    channel = new Channel(() -> context.time().now().toEpochMilli());
+    haproxy = new Host(sandbox, "haproxy", 4, 2);
+    channel = new Channel(() -> sandbox.context().time().now().toEpochMilli());
   }
 
   void start() {
@@ -157,11 +155,7 @@ final class Installation implements AutoCloseable {
 
   /** Returns a missing node if the request fails. */
   JsonNode get(Host member, String path) {
-    try {
-      return clients.get(members.indexOf(member)).get(path);
-    } catch (LabException _) {
-      return MissingNode.getInstance();
-    }
+    return clients.get(members.indexOf(member)).find(path);
   }
 
   JsonNode get(String path) {
@@ -208,20 +202,13 @@ final class Installation implements AutoCloseable {
   }
 
   void await(String description, BooleanSupplier condition) {
-    if (!context.await(Duration.ofMinutes(6), Duration.ofSeconds(1), condition)) {
-      throw new LauncherException(
-          "Timed out waiting for "
-              + description
-              + ". See the logs in "
-              + haproxy.logs().getParent()
-              + ".");
-    }
+    sandbox.await(description, condition);
   }
 
   void reloadHaproxy() {
     haproxy.run("reload-haproxy");
     // The old process accepts connections until the new one is ready.
-    context.pause(Duration.ofSeconds(2));
+    sandbox.context().pause(Duration.ofSeconds(2));
     reloads.incrementAndGet();
   }
 
@@ -266,6 +253,6 @@ final class Installation implements AutoCloseable {
   @Override
   public void close() {
     channel.close();
-    Host.runScript(context, List.of("remove-hosts"));
+    sandbox.run(List.of("remove-hosts"));
   }
 }

@@ -1,8 +1,6 @@
 package org.failoverdashboard.bench.failover;
 
 import java.util.Locale;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DashboardClient.Answer;
 import org.failoverdashboard.lab.LabCluster;
@@ -11,7 +9,7 @@ import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.LauncherException;
 
-/** The failure scenarios of the failover benchmark. */
+/** The failure scenarios of {@link SummaryBench}. */
 enum FailoverScenario {
   /** Kills the postmaster and all its children. */
   KILL {
@@ -105,16 +103,5 @@ enum FailoverScenario {
   /** The name on the command line and in results. */
   String label() {
     return name().toLowerCase(Locale.ROOT);
-  }
-
-  static FailoverScenario parse(String text) {
-    for (FailoverScenario scenario : values()) {
-      if (scenario.label().equals(text)) {
-        return scenario;
-      }
-    }
-    String labels =
-        Stream.of(values()).map(FailoverScenario::label).collect(Collectors.joining(", "));
-    throw new LauncherException("There is no scenario '" + text + "'; there are: " + labels);
   }
 }

@@ -4,17 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
+import org.failoverdashboard.bench.failover.SummaryResult.Run;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabDashboard;
@@ -22,7 +20,7 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.AcknowledgedCommit;
 import org.failoverdashboard.lab.writers.CommitGap;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.lab.writers.LocalWriters;
+import org.failoverdashboard.lab.writers.SplitBrainDetector;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 
@@ -41,10 +39,9 @@ final class FailoverTrial {
   private final LabDashboard dashboard;
   private final LabCluster cluster;
   private final LabWriter writer;
-  private final LocalWriters local;
+  private final SplitBrainDetector local;
   private final CommandContext commandContext;
   private final Time time;
-  private final Set<Long> previouslyLostIds = new HashSet<>();
 
   FailoverTrial(
       FailoverScenario scenario,
@@ -63,7 +60,6 @@ final class FailoverTrial {
 
   Run run() {
     LabNode primary = awaitStablePrimary();
-    previouslyLostIds.addAll(lostRowsOn(primary));
     FailoverScenario.Target target =
         new FailoverScenario.Target(cluster.name(), primary, dashboard.client());
     scenario.prepare(cluster, commandContext.console());
@@ -88,18 +84,19 @@ final class FailoverTrial {
   private Run measureRun(
       JsonNode incident, LabNode primary, LabNode successor, Instant faultAt, long faultNanos) {
     CommitGap gap = writer.longestGapSince(faultNanos - SETTLE_TIME.toNanos() / 2).orElseThrow();
-    Map<String, Double> phases = phaseTimes(incident);
     List<AcknowledgedCommit> recentCommits =
-        Stream.concat(writer.acknowledged().stream(), local.acknowledged().stream())
+        Stream.concat(
+                writer.acknowledged().stream(),
+                local.writes().stream()
+                    .map(it -> new AcknowledgedCommit(it.id(), it.acknowledgedNanos(), it.node())))
             .filter(row -> row.nanoTime() - faultNanos > 0)
             .toList();
     return new Run(
         gap.length().toNanos() / 1e6,
-        millisSinceFault(incident, "CONFIRMED", faultAt),
-        phases.getOrDefault("promoted", Double.NaN) - phases.getOrDefault("confirmed", Double.NaN),
-        countNewlyLostRows(successor),
+        millisUntilConfirmed(incident, faultAt),
+        countLostRows(successor),
         new LateCommits(recentCommits, primary.name()).count(),
-        phases);
+        phaseTimes(incident));
   }
 
   /** Everything streams, and the writers have been writing for a while. */
@@ -134,7 +131,7 @@ final class FailoverTrial {
   }
 
   /** When each was reached first, in ms since the incident began. */
-  static Map<String, Double> phaseTimes(JsonNode incident) {
+  private static Map<String, Double> phaseTimes(JsonNode incident) {
     Map<String, Double> phases = new LinkedHashMap<>();
     for (JsonNode phase : incident.path("phases")) {
       phases.putIfAbsent(
@@ -144,10 +141,10 @@ final class FailoverTrial {
     return phases;
   }
 
-  /** NaN where the incident has no such phase: a switchover confirms nothing. */
-  private static double millisSinceFault(JsonNode incident, String name, Instant faultAt) {
+  /** NaN for a switchover, which confirms no failure. */
+  private static double millisUntilConfirmed(JsonNode incident, Instant faultAt) {
     for (JsonNode phase : incident.path("phases")) {
-      if (phase.path("phase").asText().equals(name)) {
+      if (phase.path("phase").asText().equals("CONFIRMED")) {
         Instant reachedAt = Instant.parse(phase.path("at").asText());
         return Duration.between(faultAt, reachedAt).toNanos() / 1e6;
       }
@@ -155,19 +152,9 @@ final class FailoverTrial {
     return Double.NaN;
   }
 
-  /** A row lost in an earlier run is missing on every later primary, too. */
-  private int countNewlyLostRows(LabNode successor) {
-    Set<Long> lostIds = lostRowsOn(successor);
-    lostIds.removeAll(previouslyLostIds);
-    previouslyLostIds.addAll(lostIds);
-    return lostIds.size();
-  }
-
-  private Set<Long> lostRowsOn(LabNode node) {
+  private int countLostRows(LabNode successor) {
     try {
-      Set<Long> lostIds = new HashSet<>(writer.lostRows(node));
-      local.lostRows(node).forEach(row -> lostIds.add(row.id()));
-      return lostIds;
+      return writer.lostRows(successor).size() + local.lostWritesOn(successor).size();
     } catch (SQLException e) {
       throw new LauncherException("Cannot count the lost rows: " + e.getMessage(), e);
     }

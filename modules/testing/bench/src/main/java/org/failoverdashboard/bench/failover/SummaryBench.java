@@ -1,6 +1,7 @@
 package org.failoverdashboard.bench.failover;
 
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -8,17 +9,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
-import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
 import org.failoverdashboard.bench.failover.SummaryResult.Row;
+import org.failoverdashboard.bench.failover.SummaryResult.Run;
 import org.failoverdashboard.bench.live.LauncherProcess;
+import org.failoverdashboard.lab.BaselineFailover;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabDashboard;
+import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.writers.AcknowledgedCommit;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
@@ -35,6 +38,11 @@ import picocli.CommandLine.Option;
  * machine's speed affects all of them.
  */
 public final class SummaryBench {
+  private static final String[] REGIONS = {"eu-central-1", "us-east-1", "ap-southeast-2"};
+
+  /** Keeps the rejoin's copy from delaying the first commit of another client. */
+  private static final Duration REJOIN_DELAY = Duration.ofMillis(300);
+
   private final CommandContext context;
   private final LabDashboard dashboard;
   private final LabCluster unmonitored;
@@ -58,32 +66,29 @@ public final class SummaryBench {
     @Option(names = "--checkout")
     Optional<String> checkout = Optional.empty();
 
-    @Option(names = "--scenario")
-    String scenario = "kill,switchover,hang,partition";
+    @Option(names = "--scenario", split = ",", defaultValue = "kill,switchover,hang,partition")
+    List<FailoverScenario> scenarios = new ArrayList<>();
   }
 
   public static void run(List<String> arguments, CommandContext context) {
     Options options = BenchOptions.parse(new Options(), arguments);
-    int runCount = options.runs;
-    Duration settleTime = options.settle;
     Map<String, String> settings = NameValuePairs.parse("--set", options.set);
     Path checkout =
         LauncherProcess.checkout(options.checkout.orElse(context.repository().toString()));
-    List<FailoverScenario> scenarios =
-        Stream.of(options.scenario.split(",")).map(FailoverScenario::parse).toList();
-
     SummaryBench bench =
         context
             .console()
             .stepWithResult(
                 "Starting Failover Dashboard and three clusters",
                 () -> start(context, checkout, settings));
-    context.console().step("Warming up", () -> context.pause(settleTime));
+    context.console().step("Warming up", () -> context.pause(options.settle));
     List<Row> rows = new ArrayList<>();
-    for (FailoverScenario scenario : scenarios) {
-      rows.addAll(bench.measureScenario(scenario, runCount));
+    for (FailoverScenario scenario : options.scenarios) {
+      rows.addAll(bench.measureScenario(scenario, options.runs));
     }
-    bench.report(new SummaryResult(FailoverBench.serverVersion(bench.unmonitored), settings, rows));
+    String version =
+        SqlClient.on(bench.unmonitored.primary().orElseThrow()).text("show server_version");
+    bench.report(new SummaryResult(version, settings, rows));
   }
 
   private static SummaryBench start(
@@ -91,10 +96,12 @@ public final class SummaryBench {
     Path benchDirectory = BenchSetup.directory(context, "bench", "A benchmark");
     Function<String, LabSpec> spec =
         name ->
-            LabSpec.synchronous(name, benchDirectory.resolve(name), FailoverBench.REGIONS)
+            LabSpec.synchronous(name, benchDirectory.resolve(name), REGIONS)
                 .withPostgresDefaults()
                 .with(settings);
-    LabDashboard dashboard = BenchSetup.dashboard(context, checkout, benchDirectory);
+    var options = LabDashboard.Options.onFreePorts(checkout, benchDirectory, context.variables());
+    LabDashboard dashboard = LabDashboard.starting(options, context.time());
+    ShutdownHook.register("end-bench", dashboard::close);
     dashboard.startLab(List.of(spec.apply("direct").withoutProxies(), spec.apply("proxied")));
     LabCluster unmonitored = LabCluster.start(spec.apply("floor").withoutProxies(), context.time());
     ShutdownHook.register("end-floor", unmonitored::close);
@@ -135,18 +142,16 @@ public final class SummaryBench {
     useProfile(profile);
     List<LabCluster> clusters = dashboard.lab().clusters();
     LabCluster cluster = scenario.needsProxies() ? clusters.getLast() : clusters.getFirst();
-    try (BenchClients clients =
-        BenchClients.start(cluster, BenchClients.COMMIT_TIMEOUT, context.time())) {
+    try (BenchClients clients = BenchClients.start(cluster, context.time())) {
       return new FailoverTrial(scenario, dashboard, cluster, clients, context).run();
     }
   }
 
   /** Returns the outage that the same clients see when the bare procedure replaces the primary. */
   private double measureBaseline(FailoverScenario scenario) {
-    try (BenchClients clients =
-        BenchClients.start(unmonitored, BenchClients.COMMIT_TIMEOUT, context.time())) {
+    try (BenchClients clients = BenchClients.start(unmonitored, context.time())) {
       context.pause(FailoverTrial.SETTLE_TIME);
-      BaselineFailoverBench.runOnce(scenario, unmonitored, context);
+      replaceUnmonitoredPrimary(scenario);
       List<AcknowledgedCommit> commits = clients.writer().acknowledged();
       for (int i = 1; i < commits.size(); i++) {
         if (!commits.get(i).node().equals(commits.get(i - 1).node())) {
@@ -156,6 +161,28 @@ public final class SummaryBench {
       throw new LauncherException(
           "The client did not reach the new primary of the floor cluster. Run the benchmark again on an idle machine.");
     }
+  }
+
+  /** Replaces the primary after a kill or in a switchover, and rejoins it. */
+  private void replaceUnmonitoredPrimary(FailoverScenario scenario) {
+    BaselineFailover baseline = new BaselineFailover(unmonitored, context.time());
+    LabNode formerPrimary = unmonitored.primary().orElseThrow();
+    scenario.prepare(unmonitored, context.console());
+    try {
+      if (scenario == FailoverScenario.SWITCHOVER) {
+        baseline.switchOver(formerPrimary);
+      } else {
+        baseline.failOver(formerPrimary);
+      }
+    } catch (SQLException e) {
+      throw new LauncherException("A bare failover failed: " + e.getMessage(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LauncherException("Interrupted while measuring", e);
+    }
+    context.pause(REJOIN_DELAY);
+    formerPrimary.server().killHost();
+    unmonitored.rejoin(formerPrimary.name(), unmonitored.primary().orElseThrow().name());
   }
 
   private void useProfile(TimingProfile profile) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
 
 /**
  * The measurements of {@code bench summary}.
@@ -17,6 +16,19 @@ import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
  */
 record SummaryResult(String pg, Map<String, String> settings, List<Row> rows) {
   private static final String ROW_FORMAT = "| %-10s | %-8s | %4s | %10s | %9s | %9s | %5s |%n";
+
+  /**
+   * What one failover took, in ms.
+   *
+   * @param rtoMs from the last commit before the fault to the first one after it
+   * @param detectMs from the fault until the failure was confirmed; NaN for a switchover
+   * @param lostRows acknowledged rows of any client that the new primary does not have
+   * @param lateCommits commits that the former primary acknowledged after the new one's first
+   * @param phasesMs when each phase of the incident was reached, since its suspicion
+   */
+  @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+  record Run(
+      double rtoMs, double detectMs, int lostRows, int lateCommits, Map<String, Double> phasesMs) {}
 
   /**
    * One scenario under one timing profile.

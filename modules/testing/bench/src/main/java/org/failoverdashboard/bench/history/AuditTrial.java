@@ -1,20 +1,20 @@
 package org.failoverdashboard.bench.history;
 
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
 import javax.sql.DataSource;
-import org.failoverdashboard.bench.history.BenchSql.Work;
+import org.failoverdashboard.bench.Measurements;
+import org.failoverdashboard.bench.history.Timings.Work;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.audit.AuditCursor;
 import org.failoverdashboard.history.api.audit.AuditLog;
 import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.history.api.events.RecordedEvent;
+import org.failoverdashboard.history.standalone.StandaloneHistory;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * SQL, so their hashes are invalid. Word frequencies are skewed as in natural language.
  */
 final class AuditTrial {
-  static final String REPORT_LABEL = "report of an incident";
+  private static final double SEARCH_TARGET_MS = 200;
+  private static final double REPORT_TARGET_MS = 300;
 
   private static final int PAGE_SIZE = 51;
   private static final int STREAM_PAGE_SIZE = 50;
@@ -40,59 +41,50 @@ final class AuditTrial {
              case when i %% 10 = 0 then 'cluster.paused' else 'node.state_changed' end, 1,
              timestamptz '2026-01-01' + i * interval '%2$d s',
              case when i %% 10 = 0 then 'person' else 'observer' end,
-             case when i %% 10 = 0 then 'person-' || floor(100 * power(random(), 2)) else 'bench' end,
+             case when i %% 10 = 0 then 'user-' || floor(100 * power(random(), 2)) else 'bench' end,
              (select string_agg('w' || floor(%3$d * power(random(), 3)), ' ') from generate_series(1, 8) where i > 0),
              jsonb_build_object('name', 'cluster-' || i %% %1$d, 'number', i), decode(repeat('00', 32), 'hex')
         from generate_series(%4$d, %5$d) i\
       """;
 
-  private final BenchSql sql;
+  private final SqlClient sql;
   private final StandaloneHistory history;
   private final AuditLog auditLog;
   private final CommandContext commandContext;
   private final ReportTrial reports;
+  private final Timings timings;
   private final SplittableRandom random = new SplittableRandom(5);
 
-  AuditTrial(DataSource controlDatabase, CommandContext commandContext) {
-    this.sql = new BenchSql(controlDatabase);
+  AuditTrial(DataSource controlDatabase, Measurements measurements, CommandContext commandContext) {
+    this.timings = new Timings(measurements, commandContext.time());
+    this.sql = SqlClient.on(controlDatabase);
     this.history = new StandaloneHistory(controlDatabase, "bench", commandContext.time());
     this.auditLog = history.audit();
     this.commandContext = commandContext;
     this.reports = new ReportTrial(controlDatabase, commandContext);
   }
 
-  AuditResult run(int events) throws SQLException {
+  void run(int events) throws SQLException {
     commandContext.console().step("Filling %,d events".formatted(events), () -> fill(events));
     reports.fill();
     Instant firstEventAt = Instant.parse("2026-01-01T00:00:00Z");
-    List<HistoryResult.ReadTimes> readTimes =
-        List.of(
-            measureRead("the newest", () -> readPage(null, null, null)),
-            measureRead("one user", () -> readPage("person-" + random.nextInt(100), null, null)),
-            measureRead(
-                "one cluster", () -> readPage(null, "cluster-" + 10 * random.nextInt(20), null)),
-            measureRead("a word, any", () -> readPage(null, null, randomWord(3))),
-            measureRead("a word, mostly rare", () -> readPage(null, null, randomWord(1))),
-            measureRead(
-                "two words", () -> readPage(null, null, randomWord(3) + " " + randomWord(3))),
-            measureRead(
-                "a word and a user",
-                () -> readPage("person-" + random.nextInt(100), null, randomWord(3))),
-            measureRead(
-                "a word with no matches", () -> readPage(null, null, "nobody" + random.nextInt(9))),
-            measureRead("a day", () -> readRandomDay(firstEventAt, events)),
-            measureRead("an old page of a word", () -> readOldPage(firstEventAt, events)),
-            measureRead(HistoryTrial.PAGE_LABEL, () -> readStreamPage(events)),
-            reports.measureReads());
-    return new AuditResult(
-        sql.queryNumber("select count(*) from event"),
-        sql.queryNumber("select count(*) from event where actor_kind = 'person'"),
-        sql.queryNumber(
-            """
-            select sum(pg_relation_size(indexrelid)) from pg_index
-             where indrelid = 'event'::regclass and indexrelid::regclass::text like 'event_audit%'\
-            """),
-        readTimes);
+    search("the newest", () -> readPage(null, null, null));
+    search("one user", () -> readPage("user-" + random.nextInt(100), null, null));
+    search("one cluster", () -> readPage(null, "cluster-" + 10 * random.nextInt(20), null));
+    search("a word, any", () -> readPage(null, null, randomWord(3)));
+    search("a word, mostly rare", () -> readPage(null, null, randomWord(1)));
+    search("two words", () -> readPage(null, null, randomWord(3) + " " + randomWord(3)));
+    search("a word and a user", () -> readPage("user-" + random.nextInt(100), null, randomWord(3)));
+    search("a word with no matches", () -> readPage(null, null, "nobody" + random.nextInt(9)));
+    search("a day", () -> readRandomDay(firstEventAt, events));
+    search("an old page of a word", () -> readOldPage(firstEventAt, events));
+    timings.measure(
+        HistoryTrial.PAGE_LABEL, HistoryTrial.PAGE_TARGET_MS, () -> readStreamPage(events));
+    timings.measure("report of an incident", REPORT_TARGET_MS, reports::readRandomReport);
+  }
+
+  private void search(String label, Work query) throws SQLException {
+    timings.measure(label, SEARCH_TARGET_MS, query);
   }
 
   private void fill(int events) {
@@ -138,53 +130,5 @@ final class AuditTrial {
   /** The higher the power, the more common. A whole word may begin others. */
   private String randomWord(int skew) {
     return "w" + (int) (VOCABULARY_SIZE * Math.pow(random.nextDouble(), skew));
-  }
-
-  private HistoryResult.ReadTimes measureRead(String label, Work work) throws SQLException {
-    return HistoryResult.ReadTimes.of(label, commandContext.time(), work);
-  }
-
-  /**
-   * What {@code bench history --audit} measured.
-   *
-   * @param events how many the store has
-   * @param audited how many of them a person caused
-   * @param indexBytes of all indexes of the audit
-   */
-  @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
-  record AuditResult(
-      long events, long audited, long indexBytes, List<HistoryResult.ReadTimes> reads) {
-
-    private static final double SEARCH_TARGET_MS = 200;
-    private static final double REPORT_TARGET_MS = 300;
-
-    /** Whether every kind of reading was as quick as asked, 95 times of 100. */
-    boolean meetsTargets() {
-      return reads.stream().allMatch(read -> read.p95Ms() <= targetMs(read));
-    }
-
-    private static double targetMs(HistoryResult.ReadTimes read) {
-      return switch (read.what()) {
-        case AuditTrial.REPORT_LABEL -> REPORT_TARGET_MS;
-        case HistoryTrial.PAGE_LABEL -> HistoryResult.PAGE_TARGET_MS;
-        default -> SEARCH_TARGET_MS;
-      };
-    }
-
-    String formatTable() {
-      StringBuilder table = new StringBuilder();
-      table.append(
-          "%,d events, %,d of them by users; the audit indexes use %.0f bytes for each of those%n%n"
-              .formatted(events, audited, indexBytes / (double) Math.max(1, audited)));
-      table.append(HistoryResult.formatTable(reads));
-      table.append(
-          "Targets: p95 of a search at most %.0f ms, of a report %.0f ms, of a page of a stream %.0f ms: %s%n"
-              .formatted(
-                  SEARCH_TARGET_MS,
-                  REPORT_TARGET_MS,
-                  HistoryResult.PAGE_TARGET_MS,
-                  meetsTargets() ? "met" : "MISSED"));
-      return table.toString();
-    }
   }
 }

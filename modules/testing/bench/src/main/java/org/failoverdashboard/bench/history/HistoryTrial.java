@@ -10,16 +10,18 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.bench.history.BenchSql.Work;
+import org.failoverdashboard.bench.Measurements;
+import org.failoverdashboard.bench.history.Timings.Work;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.UuidV7;
-import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.api.events.HashChainReport;
+import org.failoverdashboard.history.standalone.StandaloneHistory;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
@@ -30,25 +32,18 @@ final class HistoryTrial {
   private static final int STREAM_COUNT = 200;
   private static final int EVENT_BATCH_SIZE = 500;
   private static final int CHART_POINTS = 1_000;
-
-  /** How a read is named whose time is asked for. */
+  private static final double TARGET_EVENTS_PER_SECOND = 5_000;
+  private static final double TARGET_SAMPLES_PER_SECOND = 50_000;
+  private static final double CHART_TARGET_MS = 50;
+  static final double PAGE_TARGET_MS = 10;
   static final String PAGE_LABEL = "page of a stream, 50 events";
 
-  /**
-   * How much there is.
-   *
-   * @param seconds for so long each kind is written, at least
-   * @param nodes how many are sampled
-   * @param events are written, at least
-   * @param samples are there before any is written
-   */
-  record Size(Duration seconds, int nodes, int events, int samples) {}
-
   private final DataSource controlDatabase;
-  private final BenchSql sql;
+  private final SqlClient sql;
   private final HistoryFill fill;
   private final StandaloneHistory history;
-  private final Size size;
+  private final HistoryBench.Options options;
+  private final Measurements measurements;
   private final int nodeCount;
   private final CommandContext commandContext;
   private final CliConsole console;
@@ -56,12 +51,17 @@ final class HistoryTrial {
   private final IdGenerator idGenerator;
   private final Instant startTime;
 
-  HistoryTrial(DataSource controlDatabase, Size size, CommandContext commandContext) {
+  HistoryTrial(
+      DataSource controlDatabase,
+      HistoryBench.Options options,
+      Measurements measurements,
+      CommandContext commandContext) {
     this.controlDatabase = controlDatabase;
-    this.sql = new BenchSql(controlDatabase);
+    this.sql = SqlClient.on(controlDatabase);
     this.history = new StandaloneHistory(controlDatabase, "bench", commandContext.time());
-    this.size = size;
-    this.nodeCount = size.nodes();
+    this.options = options;
+    this.measurements = measurements;
+    this.nodeCount = options.nodes;
     this.commandContext = commandContext;
     this.console = commandContext.console();
     this.idGenerator = new UuidV7(commandContext.time(), random);
@@ -70,50 +70,46 @@ final class HistoryTrial {
     this.fill = new HistoryFill(sql, startTime);
   }
 
-  HistoryResult run(int days) throws SQLException {
+  void run() throws SQLException {
+    int days = options.days;
     Instant end = startTime.plus(Duration.ofDays(1));
     // As many partitions as there are at any time: raw samples are kept for a week.
-    Instant oldest = startTime.minus(Duration.ofDays(7)).minusSeconds(size.samples() / nodeCount);
+    Instant oldest = startTime.minus(Duration.ofDays(7)).minusSeconds(options.samples / nodeCount);
     history.createPartitions(SampleResolution.RAW, oldest, end);
     history.createPartitions(SampleResolution.MINUTE, startTime.minus(Duration.ofDays(days)), end);
     history.createPartitions(SampleResolution.HOUR, startTime.minus(Duration.ofDays(days)), end);
-    List<Double> eventRates =
-        console.stepWithResult(
-            "Writing events",
-            () -> measureRates(this::writeEventBatch, EVENT_BATCH_SIZE, size.events()));
-    long eventBytes = tableBytes("event");
-    List<Double> sampleRates = writeSamples();
-    long sampleBytes = tableBytes("sample");
-    double rollUpMs = measureRollUp();
+    double eventRate =
+        measureRate("events", this::writeEventBatch, EVENT_BATCH_SIZE, options.events);
+    recordWrites("event", eventRate, TARGET_EVENTS_PER_SECOND);
+
+    // The first batch makes every node known to the database.
+    writeSampleBatch();
+    if (options.samples > 1) {
+      console.step(
+          "Filling in older samples", () -> fill.writeSampleBatch(options.samples, nodeCount));
+    }
+    double sampleRate = measureRate("samples", this::writeSampleBatch, nodeCount, 1);
+    recordWrites("sample", sampleRate, TARGET_SAMPLES_PER_SECOND);
+
+    measurements.recordValue("sample", "aggregating one minute", measureRollUp(), "ms");
     console.step(
         "Filling in " + days + " days of minutes and hours", () -> fill.fillAggregates(days));
-    List<HistoryResult.ReadTimes> readTimes = measureReads(days);
+    measureReads(days);
+
     long startNanos = commandContext.time().nanoTime();
     HashChainReport chain = StandaloneHistory.verify(controlDatabase, null);
-    double verifyMs = elapsedMs(startNanos);
+    measurements.recordValue("event", "verify-history", elapsedMs(startNanos), "ms");
     if (!chain.intact()) {
       throw new LauncherException("The benchmark broke its own chain: " + chain.first());
     }
-    return new HistoryResult(
-        HistoryResult.Rate.of(eventRates, countRows("event"), eventBytes),
-        HistoryResult.Rate.of(sampleRates, countRows("sample"), sampleBytes),
-        nodeCount,
-        days,
-        rollUpMs,
-        verifyMs,
-        readTimes);
   }
 
-  /** Only what the writer writes is counted in the rates. */
-  private List<Double> writeSamples() throws SQLException {
-    // The first makes every node known to the database.
-    writeSampleBatch();
-    if (size.samples() > 1) {
-      console.step(
-          "Filling in older samples", () -> fill.writeSampleBatch(size.samples(), nodeCount));
-    }
-    return console.stepWithResult(
-        "Writing samples", () -> measureRates(this::writeSampleBatch, nodeCount, 1));
+  private void recordWrites(String table, double perSecond, double target) {
+    long rows = countRows(table);
+    measurements.recordValue(table, "rows", (double) rows, "");
+    measurements.recordWithMinimum(table, "written", perSecond, "/s", target);
+    measurements.recordValue(
+        table, "size with indexes", tableBytes(table) / (double) rows, "bytes");
   }
 
   private int eventCount;
@@ -167,25 +163,20 @@ final class HistoryTrial {
     return bucketCount == 0 ? 0 : elapsedMs(startNanos) / bucketCount;
   }
 
-  private List<HistoryResult.ReadTimes> measureReads(int days) throws SQLException {
+  private void measureReads(int days) throws SQLException {
     sql.execute("analyze event; analyze sample");
     List<NodeId> chartedNodes = chartedNodes();
     Instant endTime = startTime.plusSeconds(elapsedSeconds);
     long eventCount = countRows("event");
-    return List.of(
-        measureRead(PAGE_LABEL, () -> readEventPage(eventCount)),
-        measureRead(
-            chartLabel(days),
-            () -> readChart(chartedNodes, endTime, Duration.ofDays(days), CHART_POINTS)),
-        measureRead(
-            "chart of " + days + " days, 5,000 points",
-            () -> readChart(chartedNodes, endTime, Duration.ofDays(days), 5_000)),
-        measureRead(
-            "chart of 7 days",
-            () -> readChart(chartedNodes, endTime, Duration.ofDays(7), CHART_POINTS)),
-        measureRead(
-            "chart of 15 minutes",
-            () -> readChart(chartedNodes, endTime, Duration.ofMinutes(15), CHART_POINTS)));
+    Timings timings = new Timings(measurements, commandContext.time());
+    timings.measure(PAGE_LABEL, PAGE_TARGET_MS, () -> readEventPage(eventCount));
+    for (Duration range :
+        List.of(Duration.ofDays(days), Duration.ofDays(7), Duration.ofMinutes(15))) {
+      String length =
+          range.toDays() > 0 ? range.toDays() + " days" : range.toMinutes() + " minutes";
+      timings.measure(
+          "chart of " + length, CHART_TARGET_MS, () -> readChart(chartedNodes, endTime, range));
+    }
   }
 
   private void readEventPage(long eventCount) throws SQLException {
@@ -193,47 +184,26 @@ final class HistoryTrial {
     history.page(streamName, 1 + random.nextLong(eventCount), 50);
   }
 
-  private void readChart(List<NodeId> chartedNodes, Instant end, Duration range, int points) {
+  private void readChart(List<NodeId> chartedNodes, Instant end, Duration range) {
     NodeId node = chartedNodes.get(random.nextInt(chartedNodes.size()));
     int pointCount =
-        history.charts().chart(node, null, end.minus(range), end, points).points().size();
-    if (pointCount == 0 || pointCount > points) {
-      throw new LauncherException("A chart of " + points + " points had " + pointCount);
+        history.charts().chart(node, null, end.minus(range), end, CHART_POINTS).points().size();
+    if (pointCount == 0 || pointCount > CHART_POINTS) {
+      throw new LauncherException("A chart of " + CHART_POINTS + " points had " + pointCount);
     }
   }
 
-  private HistoryResult.ReadTimes measureRead(String label, Work work) throws SQLException {
-    return HistoryResult.ReadTimes.of(label, commandContext.time(), work);
-  }
-
-  static String chartLabel(int days) {
-    return "chart of " + days + " days";
-  }
-
-  /** Repeats the work, and returns the rows written in each whole second. */
-  private List<Double> measureRates(Work work, int batchSize, int minRows) {
-    List<Double> rowsPerSecond = new ArrayList<>();
-    long totalRows = 0;
+  /** Repeats the work, and returns the rows written in a second. */
+  private double measureRate(String label, Work work, int batchSize, int minRows)
+      throws SQLException {
+    console.print("Writing " + label);
+    long rows = 0;
     long startNanos = commandContext.time().nanoTime();
-    long windowStart = startNanos;
-    long windowRows = 0;
-    try {
-      while (totalRows < minRows
-          || commandContext.time().nanoTime() - startNanos < size.seconds().toNanos()) {
-        work.run();
-        totalRows += batchSize;
-        windowRows += batchSize;
-        long now = commandContext.time().nanoTime();
-        if (now - windowStart >= 1_000_000_000L) {
-          rowsPerSecond.add(windowRows * 1e9 / (now - windowStart));
-          windowStart = now;
-          windowRows = 0;
-        }
-      }
-    } catch (SQLException e) {
-      throw new LauncherException("Writing failed: " + e.getMessage(), e);
+    while (rows < minRows || elapsedMs(startNanos) < options.seconds.toMillis()) {
+      work.run();
+      rows += batchSize;
     }
-    return rowsPerSecond;
+    return rows * 1e3 / elapsedMs(startNanos);
   }
 
   private List<NodeId> chartedNodes() throws SQLException {
@@ -251,8 +221,8 @@ final class HistoryTrial {
   }
 
   /** With its indexes and partitions. */
-  private long tableBytes(String table) throws SQLException {
-    return sql.queryNumber(
+  private long tableBytes(String table) {
+    return sql.number(
         """
         select sum(pg_total_relation_size(part))
           from (select '%1$s'::regclass::oid union all
@@ -261,8 +231,8 @@ final class HistoryTrial {
             .formatted(table));
   }
 
-  private long countRows(String table) throws SQLException {
-    return sql.queryNumber("select count(*) from " + table);
+  private long countRows(String table) {
+    return sql.number("select count(*) from " + table);
   }
 
   /**
@@ -271,7 +241,7 @@ final class HistoryTrial {
    *
    * @param before all of it lies before this moment
    */
-  private record HistoryFill(BenchSql sql, Instant before) {
+  private record HistoryFill(SqlClient sql, Instant before) {
     /**
      * Nodes that have sums, and are charted. A page holds some 30 sums: of so many nodes no two of
      * the same one share a page, as in a fleet of thousands.

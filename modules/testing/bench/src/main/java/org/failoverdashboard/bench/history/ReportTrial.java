@@ -16,10 +16,10 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.UuidV7;
-import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.api.incidents.IncidentReportService;
+import org.failoverdashboard.history.standalone.StandaloneHistory;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * cluster, with two minutes of samples of three nodes around it.
  */
 final class ReportTrial {
-  static final int INCIDENT_COUNT = 100;
+  private static final int INCIDENT_COUNT = 100;
 
   private static final int EVENTS_PER_INCIDENT = 40;
   private static final int UNRELATED_EVENTS = 100;
@@ -51,7 +51,6 @@ final class ReportTrial {
 
   private final StandaloneHistory history;
   private final IncidentReportService reports;
-  private final CommandContext commandContext;
   private final SplittableRandom random = new SplittableRandom(7);
   private final IdGenerator idGenerator;
   private final Cluster cluster;
@@ -60,7 +59,6 @@ final class ReportTrial {
 
   ReportTrial(DataSource controlDatabase, CommandContext commandContext) {
     this.history = new StandaloneHistory(controlDatabase, "bench", commandContext.time());
-    this.commandContext = commandContext;
     this.idGenerator = new UuidV7(commandContext.time(), random.split());
     this.cluster = createCluster();
     this.reports = history.reports(new OneCluster(cluster));
@@ -81,22 +79,14 @@ final class ReportTrial {
     }
   }
 
-  HistoryResult.ReadTimes measureReads() {
-    double[] durationsMs = new double[INCIDENT_COUNT];
-    for (int i = 0; i < INCIDENT_COUNT; i++) {
-      long startNanos = commandContext.time().nanoTime();
-      boolean reportComplete =
-          reports
-              .report(incidentIds.get(random.nextInt(INCIDENT_COUNT)))
-              .filter(report -> report.lag().size() == NODE_COUNT)
-              .filter(report -> report.timeline().size() >= EVENTS_PER_INCIDENT)
-              .isPresent();
-      durationsMs[i] = (commandContext.time().nanoTime() - startNanos) / 1e6;
-      if (!reportComplete) {
-        throw new LauncherException("A report is incomplete.");
-      }
+  void readRandomReport() {
+    if (reports
+        .report(incidentIds.get(random.nextInt(INCIDENT_COUNT)))
+        .filter(report -> report.lag().size() == NODE_COUNT)
+        .filter(report -> report.timeline().size() >= EVENTS_PER_INCIDENT)
+        .isEmpty()) {
+      throw new LauncherException("A report is incomplete.");
     }
-    return HistoryResult.ReadTimes.of(AuditTrial.REPORT_LABEL, durationsMs);
   }
 
   private List<DomainEvent> createEvents(UUID incidentId, Instant startedAt) {

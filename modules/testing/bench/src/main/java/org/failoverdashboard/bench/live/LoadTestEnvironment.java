@@ -13,23 +13,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.bench.browsers.BrowserSession;
 import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
+import org.failoverdashboard.bench.servers.FakePostgresServers;
 import org.failoverdashboard.bench.servers.NodeServers;
 import org.failoverdashboard.bench.servers.ReadOnlyToggler;
-import org.failoverdashboard.bench.servers.ServerKind;
 import org.failoverdashboard.embedded.DashboardServer;
-import org.failoverdashboard.embedded.DashboardServerSettings;
-import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.LibertyServer;
-import org.failoverdashboard.embedded.PostgresServer;
-import org.failoverdashboard.embedded.RedisServer;
+import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 
-/**
- * Runs one or two Failover Dashboard instances and the servers that they monitor in a load
- * benchmark.
- */
+/** Runs an instance and the fake servers that it monitors in a load benchmark. */
 public final class LoadTestEnvironment implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Duration HEALTHY_TIMEOUT = Duration.ofMinutes(3);
@@ -38,99 +32,49 @@ public final class LoadTestEnvironment implements AutoCloseable {
   /** Every server but the last, whose few nodes are for the slow changes, has as many nodes. */
   private static final int SMALL_GROUP_SIZE = 2;
 
-  /** The directory of the first instance. */
-  static final String FIRST_INSTANCE = "here";
+  /**
+   * The servers that change in turn, once a second each. A changed node causes about five pushed
+   * messages, so twenty nodes a second cause a hundred.
+   */
+  private static final int SERVER_COUNT = 50;
 
-  private final Path benchDirectory;
+  private final Deployment deployment;
   private final int nodeCount;
   private final CommandContext commandContext;
   private final NodeServers servers;
-  private final List<DashboardServer> instances = new ArrayList<>();
+  private final DashboardServer instance;
 
-  private LoadTestEnvironment(
-      Path benchDirectory, int nodeCount, NodeServers servers, CommandContext commandContext) {
-    this.benchDirectory = benchDirectory;
+  /** Starts the servers and the instance, and waits until it has seen every node. */
+  LoadTestEnvironment(
+      Path directory, int nodeCount, int probeIntervalMs, CommandContext commandContext) {
     this.nodeCount = nodeCount;
-    this.servers = servers;
     this.commandContext = commandContext;
+    deployment = new Deployment(commandContext.repository(), directory);
+    servers = deployment.own(new FakePostgresServers(groupSizes(nodeCount), deployment.time()));
+    Map<String, String> settings = new HashMap<>();
+    settings.put("FAILOVER_HTTP_KEEP_ALIVE", "true");
+    // The whole load comes from one user.
+    settings.put("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "0");
+    settings.put("FAILOVER_LIMITS_WEBSOCKETS_PER_USER", "0");
+    // As at every start after the first with so many servers.
+    settings.put(
+        LibertyServer.TUNING_VARIABLE,
+        commandContext.variables().getOrDefault(LibertyServer.TUNING_VARIABLE, "large"));
+    instance = deployment.startInstance("here", settings);
+    servers.start();
+    instance.awaitReady();
+    importInventory(probeIntervalMs);
+    awaitHealthy();
   }
 
-  /** Starts the servers and one instance, and waits until it has seen every node. */
-  static LoadTestEnvironment start(
-      Path benchDirectory,
-      ServerKind kind,
-      int nodeCount,
-      int probeIntervalMs,
-      CommandContext commandContext) {
-    NodeServers servers =
-        kind.servers(groupSizes(nodeCount, kind.count()), benchDirectory, commandContext.time());
-    LoadTestEnvironment environment =
-        new LoadTestEnvironment(benchDirectory, nodeCount, servers, commandContext);
-    try {
-      DashboardServer dashboardServer = environment.startInstance(FIRST_INSTANCE, Map.of());
-      servers.start();
-      dashboardServer.awaitReady();
-      environment.importInventory(probeIntervalMs);
-      environment.awaitHealthy(environment.firstInstance());
-      return environment;
-    } catch (RuntimeException e) {
-      environment.close();
-      throw e;
-    }
-  }
-
-  private static List<Integer> groupSizes(int nodeCount, int servers) {
+  private static List<Integer> groupSizes(int nodeCount) {
     List<Integer> groupSizes = new ArrayList<>();
     int remainingNodes = nodeCount - SMALL_GROUP_SIZE;
-    for (int i = 0; i < servers; i++) {
-      groupSizes.add(remainingNodes / servers + (i < remainingNodes % servers ? 1 : 0));
+    for (int i = 0; i < SERVER_COUNT; i++) {
+      groupSizes.add(remainingNodes / SERVER_COUNT + (i < remainingNodes % SERVER_COUNT ? 1 : 0));
     }
     groupSizes.add(SMALL_GROUP_SIZE);
     return groupSizes;
-  }
-
-  /** Starts another instance at the same control database and Redis. */
-  DashboardServer startSecondInstance() {
-    PostgresServer controlDatabase = firstInstance().database();
-    RedisServer redis = firstInstance().redis();
-    if (controlDatabase == null || redis == null) {
-      throw new IllegalStateException("the first instance has servers of its own");
-    }
-    InstallationSecrets secrets = InstallationSecrets.in(benchDirectory.resolve(FIRST_INSTANCE));
-    Map<String, String> sharedVariables = new HashMap<>();
-    sharedVariables.put("FAILOVER_OBSERVER", "there");
-    sharedVariables.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());
-    sharedVariables.put("FAILOVER_SECRET_KEY", secrets.secretKey());
-    sharedVariables.put("FAILOVER_DB_HOST", "127.0.0.1");
-    sharedVariables.put("FAILOVER_DB_PORT", Integer.toString(controlDatabase.port()));
-    sharedVariables.put("FAILOVER_DB_NAME", "failover");
-    sharedVariables.put("FAILOVER_DB_USER", "failover");
-    sharedVariables.put("FAILOVER_DB_PASSWORD", secrets.passwordOf("failover"));
-    sharedVariables.put("FAILOVER_REDIS_URL", redis.url());
-    DashboardServer secondInstance = startInstance("there", sharedVariables);
-    secondInstance.awaitReady();
-    awaitHealthy(secondInstance);
-    return secondInstance;
-  }
-
-  /** It comes up in the background. */
-  private DashboardServer startInstance(String name, Map<String, String> variables) {
-    Map<String, String> variablesWithoutLimits = new HashMap<>(variables);
-    // What is asked here by one person would be too much for one.
-    variablesWithoutLimits.put("FAILOVER_HTTP_KEEP_ALIVE", "true");
-    variablesWithoutLimits.put("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "0");
-    variablesWithoutLimits.put("FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON", "0");
-    // As at every start after the first with so many servers.
-    variablesWithoutLimits.put(
-        LibertyServer.TUNING_VARIABLE,
-        commandContext.variables().getOrDefault(LibertyServer.TUNING_VARIABLE, "large"));
-    DashboardServer dashboardServer =
-        DashboardServer.start(
-            DashboardServerSettings.onFreePorts(
-                commandContext.repository(), benchDirectory.resolve(name), variablesWithoutLimits),
-            commandContext.time());
-    instances.add(dashboardServer);
-    return dashboardServer;
   }
 
   /**
@@ -148,8 +92,8 @@ public final class LoadTestEnvironment implements AutoCloseable {
     }
   }
 
-  private void awaitHealthy(DashboardServer dashboardServer) {
-    DashboardClient client = DashboardClient.of(dashboardServer);
+  private void awaitHealthy() {
+    DashboardClient client = DashboardClient.of(instance);
     AtomicLong healthyCount = new AtomicLong();
     BooleanSupplier allHealthy =
         () -> healthyCount.updateAndGet(_ -> countHealthy(client)) >= nodeCount;
@@ -171,7 +115,7 @@ public final class LoadTestEnvironment implements AutoCloseable {
   }
 
   DashboardServer firstInstance() {
-    return instances.getFirst();
+    return instance;
   }
 
   /** A way in to an instance. */
@@ -190,16 +134,11 @@ public final class LoadTestEnvironment implements AutoCloseable {
   }
 
   Path directory() {
-    return benchDirectory;
+    return deployment.directory();
   }
 
   int nodeCount() {
     return nodeCount;
-  }
-
-  /** Nobody answers any more, for any node. */
-  void stopServers() {
-    servers.close();
   }
 
   CommandContext commandContext() {
@@ -219,7 +158,6 @@ public final class LoadTestEnvironment implements AutoCloseable {
 
   @Override
   public void close() {
-    instances.reversed().forEach(DashboardServer::kill);
-    servers.close();
+    deployment.close();
   }
 }

@@ -44,8 +44,7 @@ final class MetricsScraper {
         .sum();
   }
 
-  /** All of it, as text. */
-  String scrape() {
+  private String scrape() {
     try (BoundedHttpClient http = BoundedHttpClient.create(trustAllContext(), null)) {
       HttpResponse<String> response =
           http.send(

@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.failoverdashboard.bench.Histogram;
+import org.HdrHistogram.Histogram;
+import org.failoverdashboard.bench.Measurements;
 import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DemoTopology;
@@ -31,7 +32,7 @@ final class OverloadBench {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final LoadTestEnvironment environment;
-  private final LiveBench.Settings settings;
+  private final LiveBench.Options options;
   private final Measurements measurements;
   private final CommandContext context;
   private final DashboardClient client;
@@ -39,9 +40,9 @@ final class OverloadBench {
   private final List<LabCluster> clusters = new ArrayList<>();
 
   OverloadBench(
-      LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
+      LoadTestEnvironment environment, LiveBench.Options options, Measurements measurements) {
     this.environment = environment;
-    this.settings = settings;
+    this.options = options;
     this.measurements = measurements;
     this.context = environment.commandContext();
     this.client = DashboardClient.of(environment.firstInstance());
@@ -52,10 +53,10 @@ final class OverloadBench {
     try (SimulatedBrowsers browsers = environment.browsers(environment.firstInstance())) {
       addClusters();
       List<LabCluster> healthy = clusters.subList(0, HEALTHY_CLUSTERS);
-      browsers.open(settings.sessions());
+      browsers.open(options.sessions);
       double failuresBefore = metrics.metricSum("failover_probe_failures_total");
       environment.importInventory(OVERLOAD_INTERVAL_MS);
-      context.pause(settings.settle());
+      context.pause(options.settle);
       measureService();
       measurements.expectZero(
           SECTION,
@@ -87,7 +88,7 @@ final class OverloadBench {
     client.postYaml(
         "/api/v1/inventory/import?dry_run=false",
         DemoTopology.yaml(DemoTopology.inventory(clusters)));
-    context.pause(settings.settle());
+    context.pause(options.settle);
   }
 
   private void measureService() {
@@ -98,12 +99,12 @@ final class OverloadBench {
     RestLoad checks = new RestLoad(environment.signIn(environment.firstInstance()), context);
     double probesBefore = metrics.metricSum("failover_probe_seconds_count");
     long startNanos = context.time().nanoTime();
-    Histogram latency = checks.run(paths, CHECKS_PER_SECOND, settings.length());
+    Histogram latency = checks.run(paths, CHECKS_PER_SECOND, options.length);
     double probes = metrics.metricSum("failover_probe_seconds_count") - probesBefore;
     measurements.recordValue(
         SECTION, "probes due", environment.nodeCount() * 1e3 / OVERLOAD_INTERVAL_MS, "/s");
     measurements.recordValue(SECTION, "probes made", probes / secondsSince(startNanos), "/s");
-    measurements.recordPercentiles(SECTION, "load balancer check", latency, 0.99, 1_000);
+    measurements.recordPercentiles(SECTION, "load balancer check", latency, 99, 1_000);
     measurements.expectZero(SECTION, "failed load balancer checks", checks.failureCount());
   }
 

@@ -2,10 +2,11 @@ package org.failoverdashboard.bench.live;
 
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.bench.Measurements;
 
 /** Measures the resource cost and maximum rate of probes. */
 record ProbeBench(
-    LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
+    LoadTestEnvironment environment, LiveBench.Options options, Measurements measurements) {
   private static final int DEFAULT_INTERVAL_MS = 1_000;
   private static final List<Integer> INTERVALS_MS = List.of(500, 333, 250, 200);
 
@@ -17,7 +18,7 @@ record ProbeBench(
   void measure() {
 
     ProcessStats processStats = environment.processStats();
-    measureInterval(DEFAULT_INTERVAL_MS, settings.length());
+    measureInterval(DEFAULT_INTERVAL_MS, options.length);
     measurements.recordValue("probes", "instance memory", processStats.residentMb(), "MB");
     measurements.recordValue("probes", "live heap", processStats.liveHeapKb() / 1_024.0, "MB");
     for (int intervalMs : INTERVALS_MS) {

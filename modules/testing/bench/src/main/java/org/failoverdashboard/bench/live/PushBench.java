@@ -1,13 +1,14 @@
 package org.failoverdashboard.bench.live;
 
 import java.time.Duration;
+import org.failoverdashboard.bench.Measurements;
 import org.failoverdashboard.bench.browsers.FrameCounts;
 import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.bench.servers.ReadOnlyToggler;
 
 /** Measures the latency and resource cost of pushing changes to browsers. */
 record PushBench(
-    LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
+    LoadTestEnvironment environment, LiveBench.Options options, Measurements measurements) {
   private static final double P99_TARGET_MS = 100;
 
   /** Sending a thousand snapshots leaves a backlog, which is not part of the measurement. */
@@ -21,15 +22,15 @@ record PushBench(
   void measure() {
     try (ReadOnlyToggler toggler = environment.startFrequentChanges()) {
       try (SimulatedBrowsers browsers = environment.browsers(environment.firstInstance())) {
-        browsers.open(settings.sessions());
-        environment.commandContext().pause(settings.warmUp());
+        browsers.open(options.sessions);
+        environment.commandContext().pause(options.warmUp);
       }
-      for (int run = 1; run <= settings.runs(); run++) {
+      for (int run = 1; run <= options.runs; run++) {
         try (SimulatedBrowsers browsers = environment.browsers(environment.firstInstance())) {
-          browsers.open(settings.sessions());
+          browsers.open(options.sessions);
           environment.commandContext().pause(CATCH_UP_TIME);
           measurements.recordValue("push", "run", run, "");
-          measureRun(browsers, settings.sessions(), "push", P99_TARGET_MS);
+          measureRun(browsers, options.sessions, "push", P99_TARGET_MS);
         }
       }
     }
@@ -40,14 +41,14 @@ record PushBench(
     ProcessStats processStats = environment.processStats();
     long heapKbBefore = processStats.liveHeapKb();
     try (SimulatedBrowsers browsers = environment.browsers(environment.firstInstance())) {
-      browsers.open(settings.many());
+      browsers.open(options.many);
       environment.commandContext().pause(MANY_WARM_UP);
-      double kbPerSession = (processStats.liveHeapKb() - heapKbBefore) / (double) settings.many();
+      double kbPerSession = (processStats.liveHeapKb() - heapKbBefore) / (double) options.many;
       measurements.recordWithLimit(
           "many", "heap per session", kbPerSession, "KB", MAX_KB_PER_SESSION);
       try (ReadOnlyToggler toggler = environment.startInfrequentChanges()) {
         environment.commandContext().pause(MANY_WARM_UP);
-        measureRun(browsers, settings.many(), "many", MANY_P99_TARGET_MS);
+        measureRun(browsers, options.many, "many", MANY_P99_TARGET_MS);
       }
     }
   }
@@ -56,16 +57,16 @@ record PushBench(
     ProcessStats processStats = environment.processStats();
     browsers.restart();
     ProcessStats.Moment startSnapshot = processStats.snapshot();
-    environment.commandContext().pause(settings.length());
+    environment.commandContext().pause(options.length);
     double cpuPercent = processStats.cpuSince(startSnapshot);
     FrameCounts counts = browsers.restart();
-    double seconds = settings.length().toMillis() / 1_000.0;
+    double seconds = options.length.toMillis() / 1_000.0;
     measurements.recordValue(section, "sessions", sessions, "");
     measurements.recordValue(section, "changes a second", counts.changes / seconds / sessions, "");
     measurements.recordValue(
         section, "frames a second and session", counts.frames / seconds / sessions, "");
     measurements.recordValue(section, "received by all", counts.bytes / seconds / 1e6, "MB/s");
-    measurements.recordPercentiles(section, "committed to received", counts.latency, 0.99, p99Ms);
+    measurements.recordPercentiles(section, "committed to received", counts.latency, 99, p99Ms);
     measurements.expectZero(section, "changes lost", counts.lost);
     measurements.expectZero(section, "changes out of order", counts.disordered);
     measurements.recordValue(section, "instance CPU usage", cpuPercent, "%");

@@ -3,7 +3,8 @@ package org.failoverdashboard.bench.live;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.bench.Histogram;
+import org.HdrHistogram.Histogram;
+import org.failoverdashboard.bench.Measurements;
 
 /** Measures the latency of the REST endpoints for regions. */
 final class RestBench {
@@ -35,10 +36,10 @@ final class RestBench {
     load.run(itemPaths, ITEM_REQUESTS_PER_SECOND, WARM_UP);
     load.run(listPaths, LIST_REQUESTS_PER_SECOND, WARM_UP);
     Histogram listLatency = load.run(listPaths, LIST_REQUESTS_PER_SECOND, RUN_DURATION);
-    measurements.recordPercentiles("rest", "all regions", listLatency, 0.95, LIST_P95_TARGET_MS);
+    measurements.recordPercentiles("rest", "all regions", listLatency, 95, LIST_P95_TARGET_MS);
     Histogram itemLatency = load.run(itemPaths, ITEM_REQUESTS_PER_SECOND, RUN_DURATION);
     measurements.recordPercentiles(
-        "rest", "one region, at 500 a second", itemLatency, 0.95, ITEM_P95_TARGET_MS);
+        "rest", "one region, at 500 a second", itemLatency, 95, ITEM_P95_TARGET_MS);
     measurements.expectZero("rest", "requests not answered with 200", load.failureCount());
   }
 }

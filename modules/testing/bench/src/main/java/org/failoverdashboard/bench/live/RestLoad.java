@@ -5,13 +5,12 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
-import org.failoverdashboard.bench.Histogram;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.SynchronizedHistogram;
 import org.failoverdashboard.bench.browsers.BrowserSession;
 import org.failoverdashboard.launcher.CommandContext;
 
@@ -46,7 +45,7 @@ final class RestLoad {
 
   /**
    * Asks for one path after the other, so often and for so long. A time begins when its request was
-   * due, also where that had to wait because no connection was free.
+   * due, also where that had to wait because no connection was free. Returns the times in µs.
    */
   Histogram run(List<String> paths, int perSecond, Duration length) {
     Plan plan =
@@ -56,14 +55,13 @@ final class RestLoad {
             length.toSeconds() * perSecond,
             commandContext.time().nanoTime() + START_DELAY_NANOS,
             new AtomicLong());
-    Histogram totalLatency = new Histogram();
+    Histogram latency = new SynchronizedHistogram(3);
     try (ExecutorService executor = Executors.newFixedThreadPool(CONNECTION_COUNT)) {
-      Stream.generate(() -> CompletableFuture.supplyAsync(() -> sendRequests(plan), executor))
-          .limit(CONNECTION_COUNT)
-          .toList()
-          .forEach(future -> totalLatency.add(future.join()));
+      for (int i = 0; i < CONNECTION_COUNT; i++) {
+        executor.execute(() -> sendRequests(plan, latency));
+      }
     }
-    return totalLatency;
+    return latency;
   }
 
   /**
@@ -84,16 +82,14 @@ final class RestLoad {
   }
 
   /** Takes one request after the other, until none is left. */
-  private Histogram sendRequests(Plan plan) {
-    Histogram latency = new Histogram();
+  private void sendRequests(Plan plan, Histogram latency) {
     for (long i = plan.next.getAndIncrement(); i < plan.count; i = plan.next.getAndIncrement()) {
       sleepUntil(plan.dueNanos(i));
       if (!tryRequest(plan.path(i))) {
         failureCount.incrementAndGet();
       }
-      latency.record((commandContext.time().nanoTime() - plan.dueNanos(i)) / 1_000);
+      latency.recordValue((commandContext.time().nanoTime() - plan.dueNanos(i)) / 1_000);
     }
-    return latency;
   }
 
   private void sleepUntil(long dueNanos) {

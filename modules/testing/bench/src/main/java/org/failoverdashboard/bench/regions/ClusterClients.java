@@ -1,75 +1,71 @@
 package org.failoverdashboard.bench.regions;
 
+import static org.failoverdashboard.bench.regions.ReferenceDeployment.regionNumber;
+
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.lab.writers.SplitBrainDetector;
+import org.failoverdashboard.lab.writers.SplitBrainDetector.Write;
 import org.failoverdashboard.launcher.LauncherException;
 
-/**
- * Writes to every node of one cluster at once, without asking which is the primary. A former
- * primary that still acknowledges commits is therefore detected, even in an isolated region.
- */
+/** A {@link SplitBrainDetector} on one cluster of the deployment, and queries on its primary. */
 final class ClusterClients implements AutoCloseable {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(100);
 
-  /** An acknowledged commit. */
-  record Commit(long id, int region, int timeline, long sentNanos, long acknowledgedNanos) {}
-
   private final int cluster;
-  private final CommandContext context;
-  private final AtomicLong lastRowId = new AtomicLong();
-  private final ConcurrentLinkedDeque<Commit> commits = new ConcurrentLinkedDeque<>();
-  private volatile boolean closed;
+  private final ReferenceDeployment deployment;
+  private final SplitBrainDetector writers;
 
-  ClusterClients(int cluster, CommandContext context) {
+  /** Starts to write. */
+  ClusterClients(int cluster, ReferenceDeployment deployment, Time time) {
     this.cluster = cluster;
-    this.context = context;
-  }
-
-  void start() {
+    this.deployment = deployment;
+    Map<String, SqlClient.Source> nodes = new HashMap<>();
     ReferenceDeployment.REGIONS.forEach(
-        region -> Thread.ofPlatform().daemon().start(() -> writeContinuously(region)));
+        region -> nodes.put("region" + region, () -> connect(region, "client")));
+    this.writers = new SplitBrainDetector(nodes, WRITE_INTERVAL, time);
   }
 
   int clusterNumber() {
     return cluster;
   }
 
-  List<Commit> commits() {
-    return List.copyOf(commits);
+  List<Write> commits() {
+    return writers.writes();
   }
 
   /** The region of the latest commit; 0 before the first. */
   int primaryRegion() {
-    return commits.isEmpty() ? 0 : commits.getLast().region();
+    List<Write> commits = commits();
+    return commits.isEmpty() ? 0 : regionNumber(commits.getLast().node());
   }
 
-  Optional<Commit> firstCommitOutside(int region, long sinceNanos) {
-    return commits.stream()
-        .filter(commit -> commit.region() != region && commit.sentNanos() - sinceNanos > 0)
-        .findFirst();
+  /** Returns when another region acknowledged its first commit that was sent after this time. */
+  long awaitCommitOutside(int region, long sinceNanos) {
+    Predicate<Write> isOutside =
+        commit -> regionNumber(commit.node()) != region && commit.sentNanos() - sinceNanos > 0;
+    deployment.await(
+        "cluster" + cluster + " to accept writes", () -> commits().stream().anyMatch(isOutside));
+    return commits().stream().filter(isOutside).findFirst().orElseThrow().acknowledgedNanos();
   }
 
   /**
    * Returns the longest time between two acknowledgements, of which the later follows the given
    * time.
    */
-  static double longestGapSeconds(List<Commit> commits, long sinceNanos) {
+  static double longestGapSeconds(List<Write> commits, long sinceNanos) {
     return commits.stream()
-            .map(Commit::acknowledgedNanos)
+            .map(Write::acknowledgedNanos)
             .sorted()
             .gather(Gatherers.windowSliding(2))
             .filter(pair -> pair.getLast() - sinceNanos > 0)
@@ -80,6 +76,9 @@ final class ClusterClients implements AutoCloseable {
   }
 
   boolean hasTwoStandbys() {
+    if (primaryRegion() == 0) {
+      return false;
+    }
     try (Connection connection = connectAsSuperuser(primaryRegion())) {
       return Sql.one(
               connection,
@@ -93,11 +92,13 @@ final class ClusterClients implements AutoCloseable {
 
   /**
    * Writes WAL up to the middle of a segment, the average position in production. A repointed
-   * standby streams its segment again from the start.
-   *
-   * @return whether the standbys have caught up
+   * standby streams its segment again from the start. Returns when the standbys have caught up.
    */
-  boolean fillHalfOfSegment() {
+  void fillHalfOfSegment() {
+    deployment.await("a half-full WAL segment", this::tryToFillHalfOfSegment);
+  }
+
+  private boolean tryToFillHalfOfSegment() {
     try (Connection connection = connectAsSuperuser(primaryRegion())) {
       Sql.execute(
           connection,
@@ -115,53 +116,15 @@ final class ClusterClients implements AutoCloseable {
     }
   }
 
-  /** Counts the acknowledged rows that the primary lacks. */
-  int lostRows() {
-    Set<Long> missingIds =
-        commits.stream().map(Commit::id).collect(Collectors.toCollection(HashSet::new));
-    try (Connection connection = connectAsSuperuser(primaryRegion())) {
-      Sql.each(connection, "select id from bench", row -> missingIds.remove(row.getLong(1)));
-      return missingIds.size();
-    } catch (SQLException failure) {
+  /** Fails if the primary lacks an acknowledged row, or if two nodes acknowledged writes. */
+  void verify() {
+    int lost =
+        writers.lostWritesOn(new SqlClient(() -> connectAsSuperuser(primaryRegion()))).size();
+    long late = SplitBrainDetector.countSecondWriterCommits(commits());
+    if (lost + late > 0) {
       throw new LauncherException(
-          "Cannot read the rows of cluster" + cluster + ": " + failure.getMessage());
-    }
-  }
-
-  /** Counts the commits that were sent to a node after its successor had acknowledged one. */
-  static long secondWriterCommits(List<Commit> commits) {
-    Map<Integer, Commit> firstCommitByTimeline = new HashMap<>();
-    commits.forEach(commit -> firstCommitByTimeline.putIfAbsent(commit.timeline(), commit));
-    return commits.stream()
-        .filter(commit ->
-            firstCommitByTimeline.values().stream()
-                .anyMatch(first ->
-                    first.region() != commit.region()
-                        && first.timeline() >= commit.timeline()
-                        && commit.sentNanos() - first.acknowledgedNanos() > 0))
-        .count();
-  }
-
-  private void writeContinuously(int region) {
-    while (!closed) {
-      try (Connection connection = connect(region, "client")) {
-        while (!closed) {
-          if (!Sql.one(connection, "show transaction_read_only", row -> row.getBoolean(1))) {
-            long rowId = lastRowId.incrementAndGet();
-            long sentNanos = context.time().nanoTime();
-            int timeline =
-                Sql.one(
-                    connection,
-                    "insert into bench values (%d) returning left(pg_walfile_name(pg_current_wal_lsn()), 8)"
-                        .formatted(rowId),
-                    row -> Integer.parseInt(row.getString(1), 16));
-            commits.add(new Commit(rowId, region, timeline, sentNanos, context.time().nanoTime()));
-          }
-          context.pause(WRITE_INTERVAL);
-        }
-      } catch (SQLException notAcknowledged) {
-        context.pause(WRITE_INTERVAL);
-      }
+          "cluster%d lost %d acknowledged rows, and a second writer acknowledged %d."
+              .formatted(cluster, lost, late));
     }
   }
 
@@ -179,6 +142,6 @@ final class ClusterClients implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
+    writers.close();
   }
 }

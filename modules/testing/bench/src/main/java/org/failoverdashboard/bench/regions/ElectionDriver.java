@@ -1,6 +1,7 @@
 package org.failoverdashboard.bench.regions;
 
 import static org.failoverdashboard.bench.regions.ReferenceDeployment.REGIONS;
+import static org.failoverdashboard.bench.regions.ReferenceDeployment.regionNumber;
 import static org.failoverdashboard.bench.regions.SegmentTransfer.SEGMENT_BYTES;
 
 import java.io.IOException;
@@ -12,7 +13,6 @@ import org.failoverdashboard.bench.regions.ElectionStep.Target;
 import org.failoverdashboard.group.GroupFiles;
 import org.failoverdashboard.group.domain.Epoch;
 import org.failoverdashboard.group.domain.GroupState;
-import org.failoverdashboard.group.domain.Member;
 import org.failoverdashboard.group.network.Json;
 import org.failoverdashboard.launcher.CommandContext;
 
@@ -30,7 +30,7 @@ record ElectionDriver(CommandContext context, ReferenceDeployment deployment, Pa
   }
 
   int primary() throws IOException {
-    return regionOf(files(1).state().primary().orElseThrow());
+    return regionNumber(files(1).state().primary().orElseThrow().name());
   }
 
   /**
@@ -140,7 +140,7 @@ record ElectionDriver(CommandContext context, ReferenceDeployment deployment, Pa
     if (!target.matches(state.epoch())) {
       return Optional.empty();
     }
-    int winner = regionOf(state.primary().orElseThrow());
+    int winner = regionNumber(state.primary().orElseThrow().name());
     String timeline = SegmentTransfer.newestTimeline(wal(winner));
     int held = 0;
     for (int standby : ReferenceDeployment.otherRegions(winner)) {
@@ -150,11 +150,7 @@ record ElectionDriver(CommandContext context, ReferenceDeployment deployment, Pa
         held++;
       }
     }
-    return held == 2 ? Optional.of(regionOf(target.victim(state))) : Optional.empty();
-  }
-
-  private static int regionOf(Member member) {
-    return Integer.parseInt(member.name().substring("region".length()));
+    return held == 2 ? Optional.of(regionNumber(target.victim(state).name())) : Optional.empty();
   }
 
   private Path wal(int region) {

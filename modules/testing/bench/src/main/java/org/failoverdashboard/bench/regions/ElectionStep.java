@@ -9,7 +9,7 @@ import org.failoverdashboard.group.domain.GroupState;
 import org.failoverdashboard.group.domain.GroupView;
 import org.failoverdashboard.group.domain.Member;
 
-/** The moments at which {@link GroupBench} injects a fault. */
+/** The moments at which {@link ElectionScenario} injects a fault. */
 enum ElectionStep {
   BEGUN(Phase.ELECTION),
   REPORTED(Phase.ELECTION),

@@ -5,39 +5,36 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.bench.BenchOptions;
+import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.live.LauncherProcess;
 import org.failoverdashboard.bench.live.LoadTestEnvironment;
-import org.failoverdashboard.bench.servers.DirectNodes;
 import org.failoverdashboard.bench.servers.FakeClusters;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.embedded.RedisServer;
+import org.failoverdashboard.fixtures.InlineRedisClient;
+import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.lab.network.FaultProxy;
+import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.policy.PolicyField;
 import picocli.CommandLine.Option;
 
 /**
  * Implements {@code ./failover bench many-primaries}: each round isolates a region with more
- * primaries. With {@code --checkout} it runs two full instances. Otherwise it runs two {@link
- * CoreInstance}s, which need far less CPU.
+ * primaries. Two instances reach a real control database and Redis through proxies with a delay.
  */
 public final class ManyPrimariesBench {
   private static final Duration ROUND_TRIP = Duration.ofMillis(140);
@@ -76,21 +73,23 @@ public final class ManyPrimariesBench {
   }
 
   private final CommandContext context;
-  private final DistantControlPlane controlPlane;
+  private final Deployment deployment;
+  private final PostgresServer database;
+  private final RedisServer redis;
   private final FakeClusters clusters;
-  private final List<CoreInstance> instances = new ArrayList<>();
 
   /** The round in which each cluster loses its primary. */
   private final List<Integer> roundByCluster = new ArrayList<>();
 
-  private ManyPrimariesBench(List<Integer> sizes, CommandContext context) {
+  private ManyPrimariesBench(List<Integer> sizes, Deployment deployment, CommandContext context) {
     this.context = context;
+    this.deployment = deployment;
     for (int round = 0; round < sizes.size(); round++) {
       roundByCluster.addAll(Collections.nCopies(sizes.get(round), round));
     }
-    controlPlane = new DistantControlPlane(context);
+    database = deployment.startControlDatabase();
+    redis = deployment.startRedis();
     clusters = new FakeClusters(roundByCluster.size(), ROUND_TRIP, context.time());
-    ShutdownHook.register("end-bench", controlPlane::close);
   }
 
   static final class Options {
@@ -104,7 +103,7 @@ public final class ManyPrimariesBench {
     int probeMs = 1_000;
 
     @Option(names = "--settle")
-    Optional<Duration> settle = Optional.empty();
+    Duration settle = Duration.ofSeconds(60);
   }
 
   public static void run(List<String> arguments, CommandContext context) {
@@ -115,18 +114,14 @@ public final class ManyPrimariesBench {
           "--primaries takes up to five numbers from 1 to 999, such as 1,30,300.");
     }
     List<Integer> sizes = Stream.of(primaries.split(",", -1)).map(Integer::valueOf).toList();
-    Optional<Path> checkout = options.checkout.map(LauncherProcess::checkout);
+    Path checkout = options.checkout.map(LauncherProcess::checkout).orElse(context.repository());
     int probeMillis = options.probeMs;
-    Duration settleTime = options.settle.orElse(Duration.ofSeconds(checkout.isPresent() ? 60 : 25));
-    ManyPrimariesBench bench = new ManyPrimariesBench(sizes, context);
-    List<Round> rounds;
-    try {
-      context.console().step("Starting two instances", () -> bench.start(checkout, probeMillis));
-      context.console().step("Warming up", () -> context.pause(settleTime));
-      rounds = IntStream.range(0, sizes.size()).mapToObj(bench::measure).toList();
-    } finally {
-      bench.instances.forEach(CoreInstance::disconnectRedis);
-    }
+    Deployment deployment =
+        new Deployment(checkout, BenchSetup.directory(context, "bench", "A benchmark"));
+    ManyPrimariesBench bench = new ManyPrimariesBench(sizes, deployment, context);
+    context.console().step("Starting two instances", () -> bench.start(probeMillis));
+    context.console().step("Warming up", () -> context.pause(options.settle));
+    List<Round> rounds = IntStream.range(0, sizes.size()).mapToObj(bench::measure).toList();
     ResultFile.write(
         context, "many-primaries", Map.of("probe_interval_ms", probeMillis, "rounds", rounds));
     if (rounds.stream().anyMatch(round -> round.seconds().size() != round.primaries())) {
@@ -134,61 +129,21 @@ public final class ManyPrimariesBench {
     }
   }
 
-  private void start(Optional<Path> checkout, int probeMillis) {
-    Policy policy =
-        Policy.DEFAULT
-            .with(PolicyField.OBSERVERS_REQUIRED, 2)
-            .with(PolicyField.PROBE_INTERVAL_MS, probeMillis);
-    List<Cluster> inventory =
-        IntStream.range(0, roundByCluster.size())
-            .mapToObj(number -> cluster(number, policy))
-            .toList();
-    controlPlane.startServers();
-    if (checkout.isPresent()) {
-      startFullInstances(checkout.get(), inventory);
-    } else {
-      controlPlane.store(inventory);
-      for (String region : SURVIVING_REGIONS) {
-        instances.add(
-            new CoreInstance(
-                region,
-                controlPlane,
-                new DirectNodes(clusters, ROUND_TRIP, context.time()),
-                context.time()));
-        instances.getLast().start(inventory);
-      }
-    }
-    controlPlane.delay(ROUND_TRIP);
-  }
-
-  private Cluster cluster(int number, Policy policy) {
-    IdGenerator ids = new UuidV7(context.time(), new Random());
-    List<Node> nodes = new ArrayList<>();
-    for (String name : FakeClusters.NODES) {
-      HostPort address = clusters.address(number, nodes.size());
-      String region =
-          nodes.isEmpty()
-              ? "lost-" + roundByCluster.get(number)
-              : SURVIVING_REGIONS.get(nodes.size() - 1);
-      nodes.add(
-          new Node(
-              new NodeId(ids.next()), name, region, address, address, Promotion.ALLOWED, 0, false));
-    }
-    return new Cluster(
-        new ClusterId(ids.next()),
-        "cluster-" + number,
-        policy,
-        nodes,
-        1,
-        nodes.getFirst().id(),
-        false,
-        0);
-  }
-
-  private void startFullInstances(Path checkout, List<Cluster> inventory) {
+  private void start(int probeMillis) {
     clusters.listen();
-    List<DashboardClient> clients = controlPlane.start(checkout, SURVIVING_REGIONS);
-    clients.getFirst().postYaml("/api/v1/inventory/import?check=false", toYaml(inventory));
+    FaultProxy databaseProxy = deployment.startProxy(database.port());
+    FaultProxy redisProxy = deployment.startProxy(redis.port());
+    List<DashboardServer> instances = new ArrayList<>();
+    for (String region : SURVIVING_REGIONS) {
+      Map<String, String> settings = new HashMap<>(context.variables());
+      settings.putAll(
+          Deployment.instanceSettings(region, databaseProxy.address(), redisProxy.address()));
+      settings.put("FAILOVER_INSTANCE_REGION", region);
+      instances.add(deployment.startInstance(region, settings));
+    }
+    instances.forEach(DashboardServer::awaitReady);
+    List<DashboardClient> clients = instances.stream().map(DashboardClient::of).toList();
+    clients.getFirst().postYaml("/api/v1/inventory/import?check=false", inventory(probeMillis));
     if (!context.await(
         Duration.ofMinutes(5),
         Duration.ofSeconds(3),
@@ -199,32 +154,38 @@ public final class ManyPrimariesBench {
       throw new LauncherException(
           "The clusters did not become healthy. Use fewer primaries or a longer --probe-ms.");
     }
+    redisProxy.latency(ROUND_TRIP.dividedBy(2));
+    databaseProxy.latency(ROUND_TRIP.dividedBy(2));
+    // The open connections remember the shortest round trip.
+    databaseProxy.fault(LinkFault.CUT);
+    databaseProxy.heal();
   }
 
-  private static String toYaml(List<Cluster> inventory) {
+  private String inventory(int probeMillis) {
     StringBuilder yaml = new StringBuilder("regions:\n");
-    inventory.stream()
-        .flatMap(cluster -> cluster.nodes().stream())
-        .map(Node::region)
+    Stream.concat(roundByCluster.stream().map(round -> "lost-" + round), SURVIVING_REGIONS.stream())
         .distinct()
         .forEach(code ->
             yaml.append(
                 "- {code: %1$s, name: %1$s, latitude: 0, longitude: 0, failure_domain: %1$s}\n"
                     .formatted(code)));
     yaml.append("clusters:\n");
-    for (Cluster cluster : inventory) {
+    for (int cluster = 0; cluster < roundByCluster.size(); cluster++) {
       yaml.append(
-          "- name: %s\n  policy: {observers_required: 2, probe_interval_ms: %d}\n  nodes:\n"
-              .formatted(cluster.name(), cluster.policy().probeInterval().toMillis()));
-      for (Node node : cluster.nodes()) {
+          "- name: cluster-%d\n  policy: {observers_required: 2, probe_interval_ms: %d}\n  nodes:\n"
+              .formatted(cluster, probeMillis));
+      for (int node = 0; node < FakeClusters.NODES.size(); node++) {
+        HostPort address = clusters.address(cluster, node);
         yaml.append(
             "  - {name: %s, region: %s, role: %s, host: %s, port: %d, user: postgres, password: bench}\n"
                 .formatted(
-                    node.name(),
-                    node.region(),
-                    node.id().equals(cluster.primary()) ? "primary" : "standby",
-                    node.address().host(),
-                    node.address().port()));
+                    FakeClusters.NODES.get(node),
+                    node == 0
+                        ? "lost-" + roundByCluster.get(cluster)
+                        : SURVIVING_REGIONS.get(node - 1),
+                    node == 0 ? "primary" : "standby",
+                    address.host(),
+                    address.port()));
       }
     }
     return yaml.toString();
@@ -250,17 +211,18 @@ public final class ManyPrimariesBench {
             .sorted()
             .toList();
     context.pause(PAUSE);
+    SqlClient control = SqlClient.on(database, Deployment.DATABASE);
     Round result =
         new Round(
             lost.size(),
             seconds,
-            controlPlane.count(
-                "select count(*) from failover join node on node.id = old_primary where new_primary is not null and region_code = ?",
-                "lost-" + round),
-            controlPlane.count(
-                "select count(distinct incident) from event where type = 'incident.suspected' and at > ?",
-                start.minusSeconds(1)),
-            controlPlane.sharedViews());
+            control.number(
+                "select count(*) from failover join node on node.id = old_primary where new_primary is not null and region_code = 'lost-%d'"
+                    .formatted(round)),
+            control.number(
+                "select count(distinct incident) from event where type = 'incident.suspected' and at > '%s'"
+                    .formatted(start.minusSeconds(1))),
+            new InlineRedisClient(redis.port(), Deployment.PASSWORD).countViews());
     context.console().print(result.summary());
     return result;
   }

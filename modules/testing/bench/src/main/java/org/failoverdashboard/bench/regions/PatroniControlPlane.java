@@ -81,7 +81,7 @@ final class PatroniControlPlane implements ControlPlane {
         .valueStream()
         .filter(member -> member.path("role").asText().equals(role))
         .filter(member -> Set.of("running", "streaming").contains(member.path("state").asText()))
-        .map(ReferenceDeployment::regionNumber)
+        .map(member -> ReferenceDeployment.regionNumber(member.path("name").asText()))
         .toList();
   }
 }

@@ -1,26 +1,18 @@
 package org.failoverdashboard.bench.regions;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.common.network.BoundedHttpClient;
-import org.failoverdashboard.embedded.ChildProcess;
-import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.lab.DashboardClient;
-import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.launcher.CommandContext;
-import org.failoverdashboard.launcher.LauncherException;
 
 /**
  * Starts and queries the three-region deployment. {@code three-regions.sh} manages its processes
@@ -30,10 +22,10 @@ final class ReferenceDeployment {
   static final List<Integer> REGIONS = List.of(1, 2, 3);
 
   static final String PASSWORD = "three-regions-bench";
-  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final CommandContext context;
   private final Path logDirectory;
+  private final Sandbox sandbox;
   private final BoundedHttpClient http = BoundedHttpClient.create();
   private final List<DashboardClient> instances = createClients(9080);
 
@@ -42,6 +34,7 @@ final class ReferenceDeployment {
   ReferenceDeployment(CommandContext context) {
     this.context = context;
     this.logDirectory = context.repository().resolve("target/bench/three-regions");
+    this.sandbox = new Sandbox(context, "three-regions.sh", logDirectory, Duration.ofMillis(250));
     // three-regions.sh derives it from the command line.
     this.controlPlane =
         "patroni".equals(context.variables().get("CONTROL_PLANE"))
@@ -72,8 +65,13 @@ final class ReferenceDeployment {
         .toList();
   }
 
-  void start(String profile) {
+  PacketDelay delayPackets(List<Integer> roundTripMillis) {
+    PacketDelay delay = PacketDelay.start(roundTripMillis);
+    run("delay", 1);
+    return delay;
+  }
 
+  void start(String profile) {
     REGIONS.forEach(region -> run("create-cluster", region));
     controlPlane.create();
     awaitControlPlane();
@@ -156,10 +154,10 @@ final class ReferenceDeployment {
         () -> {
           instances
               .getFirst()
-              .get("/api/v1/observers")
+              .get("/api/v1/instances")
               .valueStream()
               .filter(instance -> instance.path("leads").asBoolean())
-              .forEach(instance -> leaderRegion.set(regionNumber(instance)));
+              .forEach(instance -> leaderRegion.set(regionNumber(instance.path("name").asText())));
           return leaderRegion.get() != 0;
         });
     return leaderRegion.get();
@@ -225,55 +223,18 @@ final class ReferenceDeployment {
         });
   }
 
-  static int regionNumber(JsonNode member) {
-    return Integer.parseInt(member.path("name").asText().replaceAll("\\D", ""));
+  /** Returns the number in the name of a node, instance or member. */
+  static int regionNumber(String name) {
+    return Integer.parseInt(name.replaceAll("\\D", ""));
   }
 
-  /** Waits for the condition. A failed request is retried, because services come and go. */
   void await(String description, BooleanSupplier condition) {
-    AtomicReference<String> lastError = new AtomicReference<>("");
-    boolean conditionMet =
-        context.await(
-            TIMEOUT,
-            Duration.ofMillis(250),
-            () -> {
-              try {
-                return condition.getAsBoolean();
-              } catch (LabException failure) {
-                lastError.set("\n" + failure.getMessage());
-                return false;
-              }
-            });
-    if (!conditionMet) {
-      throw new LauncherException(
-          "Timed out waiting for "
-              + description
-              + ". See the logs in "
-              + logDirectory
-              + "."
-              + lastError.get());
-    }
+    sandbox.await(description, condition);
   }
 
   /** Runs a command of {@code three-regions.sh}. */
   void run(String command, int region) {
-    Path script =
-        context.repository().resolve("modules/testing/bench/src/main/bash/three-regions.sh");
-    try {
-      ChildProcess process =
-          ChildProcess.start(
-              new ProcessUser.CurrentOsUser(),
-              List.of(script.toString(), command, Integer.toString(region)),
-              Map.of(),
-              logDirectory,
-              logDirectory.resolve("commands.log"));
-      if (!process.awaitExit(TIMEOUT) || process.exitCode() != 0) {
-        throw new LauncherException(
-            command + " failed in region" + region + ":\n" + process.logTail());
-      }
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    sandbox.run(List.of(command, Integer.toString(region)));
   }
 
   private boolean respondsOk(int region, String path) {

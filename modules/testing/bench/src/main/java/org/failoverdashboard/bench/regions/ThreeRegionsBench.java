@@ -18,15 +18,22 @@ import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.policy.TimingProfile;
 import picocli.CommandLine.Option;
 
 /**
  * Implements {@code ./failover bench three-regions}: each region of the reference deployment fails
  * in turn with all three primaries, while clients write. It fails on a lost row, a second writer or
- * a cluster that does not recover. A missed time target is only reported.
+ * a cluster that does not recover. A missed time target is only reported. The {@link
+ * SwitchoverScenarios} and the {@link ElectionScenario} use the same hosts and links.
  */
 public final class ThreeRegionsBench {
+  private static final String USAGE =
+      """
+      Usage: ./failover bench three-regions [--round-trips 90,140,65], and one of:
+        [--scenario crash,down,isolate,restart,stop,control,leader] [--profile balanced|fastest] [--control-plane patroni|group]
+        --scenario rewind,clean-stop,archiving [--runs N]
+        --scenario elections [--rounds N] [--seed N] [--step begun,reported,elected,promoted,streaming,confirmed,rebuild]\
+      """;
   private static final List<String> SCENARIOS =
       List.of("crash", "down", "isolate", "restart", "stop", "control", "leader");
 
@@ -39,7 +46,8 @@ public final class ThreeRegionsBench {
    *     primaries
    * @param controlSeconds until the control database had a new primary; 0 if it kept its primary
    * @param reconnectSeconds from then until both remaining instances were ready
-   * @param floorSeconds the time of a {@link BarePromotion} between the remaining regions
+   * @param floorSeconds the time of a {@link BareOperations#promotion} between the remaining
+   *     regions
    */
   record Round(
       String scenario,
@@ -81,7 +89,7 @@ public final class ThreeRegionsBench {
 
   private final CommandContext context;
   private final ReferenceDeployment deployment;
-  private final List<ClusterClients> clusters;
+  private final List<ClusterClients> clusters = new ArrayList<>();
   private final List<Round> rounds = new ArrayList<>();
 
   private final Map<Integer, Double> baselineSeconds = new HashMap<>();
@@ -91,14 +99,16 @@ public final class ThreeRegionsBench {
   /** Whether the regions are far enough apart to be distinguished by latency. */
   private final boolean distant;
 
-  private ThreeRegionsBench(CommandContext context, Duration unresponsiveTimeout, boolean distant) {
-    this.distant = distant;
-    this.unresponsiveTimeout = unresponsiveTimeout;
+  private ThreeRegionsBench(
+      Options options, ReferenceDeployment deployment, CommandContext context) {
     this.context = context;
-    this.deployment = new ReferenceDeployment(context);
-    this.clusters = REGIONS.stream().map(number -> new ClusterClients(number, context)).toList();
+    this.deployment = deployment;
+    this.distant = Collections.min(options.delays()) >= 10;
+    this.unresponsiveTimeout =
+        (options.profile.equals("fastest") ? Policy.FASTEST : Policy.DEFAULT).silenceLimit();
   }
 
+  /** {@code three-regions.sh} also reads {@code --scenario} and {@code --control-plane}. */
   static final class Options {
     @Option(names = "--scenario")
     String scenario = String.join(",", SCENARIOS);
@@ -112,45 +122,61 @@ public final class ThreeRegionsBench {
 
     @Option(names = "--control-plane")
     String controlPlane = "patroni";
+
+    @Option(names = "--runs")
+    int runs = 5;
+
+    @Option(names = "--rounds")
+    int rounds = 50;
+
+    @Option(names = "--seed")
+    int seed = 1;
+
+    @Option(names = "--step", split = ",")
+    List<ElectionStep> steps = new ArrayList<>();
+
+    List<String> scenarios() {
+      return List.of(scenario.split(",", -1));
+    }
+
+    List<Integer> delays() {
+      return Stream.of(roundTrips.split(",", -1)).map(Integer::valueOf).toList();
+    }
   }
 
   public static void run(List<String> arguments, CommandContext context) {
     Options options = BenchOptions.parse(new Options(), arguments);
-    List<String> scenarios = List.of(options.scenario.split(",", -1));
-    String profile = options.profile;
-    String roundTrips = options.roundTrips;
-    TimingProfile timing = TimingProfile.of(profile);
-    if (!SCENARIOS.containsAll(scenarios)
-        || !roundTrips.matches("\\d{1,3}(,\\d{1,3}){2}")
+    boolean elections = options.scenario.equals("elections");
+    boolean switchovers = SwitchoverScenarios.SCENARIOS.containsAll(options.scenarios());
+    if (!(elections || switchovers || SCENARIOS.containsAll(options.scenarios()))
+        || !options.roundTrips.matches("\\d{1,3}(,\\d{1,3}){2}")
         || !options.controlPlane.matches("group|patroni")
-        || timing == null) {
-      throw new LauncherException(
-          "Usage: ./failover bench three-regions [--scenario crash,down,isolate,restart,stop,control,leader]"
-              + " [--profile balanced|fastest] [--round-trips 90,140,65] [--control-plane group|patroni]");
+        || !options.profile.matches("balanced|fastest")
+        || options.runs > 99) {
+      throw new LauncherException(USAGE);
     }
-    List<Integer> delays = Stream.of(roundTrips.split(",", -1)).map(Integer::valueOf).toList();
-    ThreeRegionsBench bench =
-        new ThreeRegionsBench(
-            context,
-            (timing == TimingProfile.FASTEST ? Policy.FASTEST : Policy.DEFAULT).silenceLimit(),
-            Collections.min(delays) >= 10);
-    if (Collections.max(delays) > 0) {
-      PacketDelay.start(delays);
-      bench.deployment.run("delay", 1);
+    context.console().print("Starting three regions. Logs are in target/bench/three-regions.");
+    ReferenceDeployment deployment = new ReferenceDeployment(context);
+    if (elections) {
+      new ElectionScenario(options, deployment, context).run();
+      return;
     }
-    try {
-      bench.runScenarios(scenarios, profile);
-    } finally {
-      bench.clusters.forEach(ClusterClients::close);
+    if (Collections.max(options.delays()) > 0) {
+      deployment.delayPackets(options.delays());
+    }
+    if (switchovers) {
+      SwitchoverScenarios.run(options, deployment, context);
+    } else {
+      new ThreeRegionsBench(options, deployment, context)
+          .runScenarios(options.scenarios(), options.profile);
     }
   }
 
   private void runScenarios(List<String> scenarios, String profile) {
-    context.console().print("Starting three regions. Logs are in target/bench/three-regions.");
-    REGIONS.forEach(
-        region -> baselineSeconds.put(region, BarePromotion.measure(region, deployment, context)));
+    BareOperations bare = new BareOperations(deployment, context);
+    REGIONS.forEach(region -> baselineSeconds.put(region, bare.promotion(region)));
     deployment.start(profile);
-    clusters.forEach(ClusterClients::start);
+    REGIONS.forEach(number -> clusters.add(new ClusterClients(number, deployment, context.time())));
     awaitRecovery();
     for (String scenario : scenarios) {
       switch (scenario) {
@@ -232,13 +258,11 @@ public final class ThreeRegionsBench {
     int region = cluster.clusterNumber();
     deployment.movePrimary(cluster, region);
     awaitRecovery();
-    deployment.await("a half-full WAL segment", cluster::fillHalfOfSegment);
+    cluster.fillHalfOfSegment();
     context.pause(SETTLE_TIME);
     long startNanos = context.time().nanoTime();
     deployment.run("crash-node", region);
-    deployment.await(
-        "the cluster to accept writes",
-        () -> cluster.firstCommitOutside(region, startNanos).isPresent());
+    cluster.awaitCommitOutside(region, startNanos);
     crashSeconds.add(ClusterClients.longestGapSeconds(cluster.commits(), startNanos));
     context
         .console()
@@ -275,8 +299,7 @@ public final class ThreeRegionsBench {
   private void failRegion(String scenario, int region) {
     clusters.forEach(cluster -> deployment.movePrimary(cluster, region));
     awaitRecovery();
-    clusters.forEach(
-        cluster -> deployment.await("a half-full WAL segment", cluster::fillHalfOfSegment));
+    clusters.forEach(ClusterClients::fillHalfOfSegment);
     context.pause(SETTLE_TIME);
     boolean hasControlPrimary = deployment.hasControlPrimary(region);
     if (hasControlPrimary && distant) {
@@ -305,16 +328,9 @@ public final class ThreeRegionsBench {
           () -> otherRegions(region).stream().allMatch(deployment::isReady));
       reconnectSeconds = secondsSince(startNanos) - controlSeconds;
     }
-    deployment.await(
-        "every cluster to accept writes",
-        () ->
-            clusters.stream()
-                .allMatch(
-                    cluster -> cluster.firstCommitOutside(region, isolatedNanos).isPresent()));
     long writableNanos =
         clusters.stream()
-            .flatMap(cluster -> cluster.firstCommitOutside(region, isolatedNanos).stream())
-            .mapToLong(commit -> commit.acknowledgedNanos() - startNanos)
+            .mapToLong(cluster -> cluster.awaitCommitOutside(region, isolatedNanos) - startNanos)
             .max()
             .orElseThrow();
     deployment.await(
@@ -399,15 +415,7 @@ public final class ThreeRegionsBench {
     deployment.await(
         "all instances to route to the primaries",
         () -> REGIONS.stream().allMatch(this::routesToPrimaries));
-    for (ClusterClients cluster : clusters) {
-      int lostRows = cluster.lostRows();
-      long secondWriterCommits = ClusterClients.secondWriterCommits(cluster.commits());
-      if (lostRows > 0 || secondWriterCommits > 0) {
-        throw new LauncherException(
-            "cluster%d lost %d acknowledged rows, and a second writer acknowledged %d."
-                .formatted(cluster.clusterNumber(), lostRows, secondWriterCommits));
-      }
-    }
+    clusters.forEach(ClusterClients::verify);
   }
 
   private boolean routesToPrimaries(int instance) {

@@ -29,8 +29,8 @@ import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.StartCommand;
 
 /**
- * A member process for {@link GroupBench}, with a writer in place of the instance. It appends each
- * acknowledged commit to a file: its id, the epoch, and when it was sent and acknowledged.
+ * A member process for {@link ElectionScenario}, with a writer in place of the instance. It appends
+ * each acknowledged commit to a file: its id, the epoch, and when it was sent and acknowledged.
  */
 public record WritingGroupMember(InstallationSecrets secrets, Heartbeat.Installation installation)
     implements GroupMember.Instance {

@@ -5,10 +5,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PortAllocator;
@@ -21,7 +18,7 @@ public final class FakeClusters implements AutoCloseable {
   public static final List<String> NODES = List.of("a", "b", "c");
 
   private final List<List<FakeReplication>> clusters = new ArrayList<>();
-  private final Map<HostPort, FakePostgres> servers = new HashMap<>();
+  private final List<FakePostgres> servers = new ArrayList<>();
   private final FakePostgresEventLoop loop;
 
   public FakeClusters(int count, Duration roundTrip, Time time) {
@@ -33,26 +30,20 @@ public final class FakeClusters implements AutoCloseable {
         cluster.add(
             new FakeReplication(
                 name, new HostPort(NodeServers.host(servers.size()), port), cluster, time));
-        servers.put(
-            cluster.getLast().address(),
-            new FakePostgres(number, servers.size(), 1, cluster.getLast(), time));
+        servers.add(new FakePostgres(number, servers.size(), 1, cluster.getLast(), time));
       }
       clusters.add(cluster);
     }
     loop = new FakePostgresEventLoop(roundTrip, time);
   }
 
-  /** Serves the PostgreSQL protocol. {@link DirectNodes} is the alternative. */
+  /** Starts to serve the PostgreSQL protocol. */
   public void listen() {
     try {
-      loop.start(List.copyOf(servers.values()));
+      loop.start(servers);
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot start the fake servers", e);
     }
-  }
-
-  FakePostgres server(HostPort address) {
-    return Objects.requireNonNull(servers.get(address));
   }
 
   public HostPort address(int cluster, int node) {

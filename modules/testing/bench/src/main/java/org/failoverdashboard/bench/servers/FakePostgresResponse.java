@@ -150,7 +150,7 @@ record FakePostgresResponse(
           new Known(
               "proname = 'unlogged_databases'", row(constant(BOOL, true), constant(BOOL, false))),
           new Known("select datname, case when has_database_privilege", NO_FINDINGS),
-          new Known("select 'STREAMS_TO_NOBODY'", NO_FINDINGS),
+          new Known("select 'NO_REPLICATION_ENTRY'", NO_FINDINGS),
           new Known("select quote_ident(current_user)", ALL_PRIVILEGES),
           new Known("pg_stat_get_wal_senders()", PROBE_RESPONSE),
           new Known("name = 'default_transaction_read_only' and off", row(constant(BOOL, false))),

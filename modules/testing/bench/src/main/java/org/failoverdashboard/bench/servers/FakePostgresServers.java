@@ -12,12 +12,12 @@ import org.failoverdashboard.embedded.PortAllocator;
  * Fake primaries that speak the PostgreSQL protocol on one thread. A real server uses about 1 ms of
  * CPU per probe, which in production is spent on another machine.
  */
-final class FakePostgresServers implements NodeServers {
+public final class FakePostgresServers implements NodeServers {
   private final List<FakePostgres> servers = new ArrayList<>();
   private final FakePostgresEventLoop loop;
 
   /** Those of groups of these sizes, in nodes; none answers yet. */
-  FakePostgresServers(List<Integer> groupSizes, Time time) {
+  public FakePostgresServers(List<Integer> groupSizes, Time time) {
     loop = new FakePostgresEventLoop(Duration.ZERO, time);
     int from = 0;
     for (int groupSize : groupSizes) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ConnectionString;
@@ -74,13 +73,6 @@ final class FakeReplication {
 
   Lsn lsn() {
     return position;
-  }
-
-  /** Excludes concurrent statements on any server of the cluster. */
-  <T> T whileLocked(Function<FakeReplication, T> statement) {
-    synchronized (cluster) {
-      return statement.apply(this);
-    }
   }
 
   String history() {

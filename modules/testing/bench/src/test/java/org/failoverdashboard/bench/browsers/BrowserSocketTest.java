@@ -14,7 +14,7 @@ class BrowserSocketTest {
   private static final String TIMESTAMP_FIELD = "\"at\":\"2026-11-24T22:00:00.123456Z\"";
 
   private final SocketLoop loop = SocketLoop.start("test", new SystemTime());
-  private final BrowserSocket listener = new BrowserSocket(loop, SocketChannel.open(), null);
+  private final BrowserSocket listener = new BrowserSocket(loop, SocketChannel.open());
 
   BrowserSocketTest() throws IOException {}
 

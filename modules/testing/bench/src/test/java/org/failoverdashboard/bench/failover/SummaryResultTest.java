@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
 import org.failoverdashboard.bench.failover.SummaryResult.Row;
+import org.failoverdashboard.bench.failover.SummaryResult.Run;
 import org.junit.jupiter.api.Test;
 
 class SummaryResultTest {
@@ -22,7 +22,7 @@ class SummaryResultTest {
               new Row("hang", "fastest", List.of(run(700, 1)), List.of())));
 
   private static Run run(double outageMs, int lostRows) {
-    return new Run(outageMs, 0, 0, lostRows, 0, Map.of());
+    return new Run(outageMs, 0, lostRows, 0, Map.of());
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -77,6 +78,19 @@ class FakePostgresTest {
       try (Connection connection = connect(node)) {
         assertThat(show(connection, "cluster_name")).isEqualTo(node < 2 ? "server-0" : "server-1");
       }
+    }
+  }
+
+  @Test
+  void togglerAffectsOnlyItsGroupAndIsUndoneOnClose() throws SQLException {
+    try (Connection toggled = connect(1);
+        Connection other = connect(2)) {
+      String setting = "default_transaction_read_only";
+      try (var _ = ReadOnlyToggler.start(servers.groups().subList(0, 1), time)) {
+        Eventually.holds("the group is read-only", () -> show(toggled, setting).equals("on"));
+        assertThat(show(other, setting)).isEqualTo("off");
+      }
+      assertThat(show(toggled, setting)).isEqualTo("off");
     }
   }
 

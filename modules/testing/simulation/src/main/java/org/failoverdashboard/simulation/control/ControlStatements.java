@@ -128,7 +128,8 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
     if (row == null) {
       return false;
     }
-    upstreams.forEach((node, upstream) -> row.recordIntent(FailoverStep.CUT, node.id(), upstream));
+    upstreams.forEach(
+        (node, upstream) -> row.recordIntent(FailoverStep.DETACH, node.id(), upstream));
     return true;
   }
 
@@ -327,15 +328,9 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
   /** With the cluster as it is now. */
   private static PreFailoverTopology currentTopology(ControlTables tables, FailoverRow row) {
     PreFailoverTopology recordedTopology = row.preFailoverTopology;
-    return new PreFailoverTopology(
-        tables.cluster(recordedTopology.cluster().id()),
-        recordedTopology.oldPrimary(),
-        recordedTopology.database(),
-        recordedTopology.position(),
-        recordedTopology.timeline(),
-        recordedTopology.waited(),
-        recordedTopology.mayLive(),
-        recordedTopology.order());
+    return recordedTopology
+        .withCluster(tables.cluster(recordedTopology.cluster().id()))
+        .withDrawbacks(List.of());
   }
 
   public Map<ClusterId, Duration> sinceLast(ControlTables tables) {
@@ -392,7 +387,8 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
 
   private static RejoinCandidate fencedCandidate(Cluster now, NodeId node) {
     NodeId primary = Objects.requireNonNull(now.primary());
-    return new RejoinCandidate(null, null, now.id(), now.term(), primary, node, false, false);
+    return new RejoinCandidate(
+        null, null, now.id(), now.term(), primary, node, false, false, false, false);
   }
 
   private static Stream<RejoinCandidate> rejoinCandidates(
@@ -415,7 +411,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
     Cluster now = tables.cluster(cluster);
     NodeId primary = Objects.requireNonNull(now.primary());
     return new RejoinCandidate(
-        row.id, row.incident, cluster, now.term(), primary, node, skipped, awaited);
+        row.id, row.incident, cluster, now.term(), primary, node, skipped, awaited, false, false);
   }
 
   private boolean hasRejoined(ControlTables tables, RejoinCandidate rejoinCandidate) {

@@ -115,7 +115,7 @@ final class FailoverRow {
         assessments.getOrDefault(promotingNode, PromotionAssessment.UNKNOWN);
     // After a rollback step, the former primary may acknowledge commits again.
     if (hasIntentAfter(
-        latestSequence, FailoverStep.RESTORE, FailoverStep.LIFT, FailoverStep.RELEASE)) {
+        latestSequence, FailoverStep.RESTORE, FailoverStep.UNFENCE, FailoverStep.RELEASE)) {
       assessment = assessment.withUnknownLoss();
     }
     return new FailoverProgress(promotingNode, fencing, upstreams, heldBack, assessment);

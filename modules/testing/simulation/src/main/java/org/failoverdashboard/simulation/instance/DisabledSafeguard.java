@@ -34,7 +34,7 @@ public enum DisabledSafeguard {
   /** Steps are taken without a word. */
   INTENT_SKIPPED,
   /** Receivers are left connected. */
-  CUT_SKIPPED,
+  DETACH_SKIPPED,
   /** Every standby is said to hold as much as any. */
   POSITIONS_INVENTED,
   /** Any loss is allowed. */
@@ -44,7 +44,7 @@ public enum DisabledSafeguard {
   NEVER_PROMOTE_IGNORED(cluster -> withNodes(cluster, node -> node.with(Promotion.ALLOWED))),
   MAINTENANCE_IGNORED(cluster -> withNodes(cluster, node -> node.withMaintenance(false))),
   /** However much of the fleet goes dark at once. */
-  STORM_IGNORED,
+  CIRCUIT_BREAKER_IGNORED,
   /** An old primary that comes back is left alone. */
   FENCE_SKIPPED,
   /** In a switchover the primary keeps its writers. */
@@ -107,7 +107,7 @@ public enum DisabledSafeguard {
   }
 
   MassFailureDetector.Limits massFailureLimits() {
-    return this == STORM_IGNORED
+    return this == CIRCUIT_BREAKER_IGNORED
         ? new MassFailureDetector.Limits(
             1, Integer.MAX_VALUE, Duration.ofSeconds(10), Duration.ofMinutes(1))
         : MassFailureDetector.Limits.DEFAULT;

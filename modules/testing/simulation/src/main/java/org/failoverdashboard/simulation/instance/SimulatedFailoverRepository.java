@@ -334,7 +334,7 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   private static void requireUpdated(boolean changed) throws FailoverLogException {
     if (!changed) {
       throw new FailoverLogException(
-          NOT_LEADING, "another observer leads, or the term has moved on");
+          NOT_LEADING, "another instance leads, or the term has moved on");
     }
   }
 

@@ -59,12 +59,12 @@ record SimulatedNodeOperations(
   @Override
   public StandbyPosition detach(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    if (disabledSafeguard == DisabledSafeguard.CUT_SKIPPED) {
+    if (disabledSafeguard == DisabledSafeguard.DETACH_SKIPPED) {
       RecoveryReading reading = readStandby(standby);
       return new StandbyPosition(
           standby, reading.walEnd(), reading.fileTimeline(), reading.paused());
     }
-    query(standby, server -> setUpstream(FailoverStep.CUT, server, ""));
+    query(standby, server -> setUpstream(FailoverStep.DETACH, server, ""));
     long startNanos = process.time().nanoTime();
     RecoveryReading reading;
     do {
@@ -160,7 +160,7 @@ record SimulatedNodeOperations(
       throws NodeException {
     boolean detached =
         server.settings().upstream().isEmpty()
-            || disabledSafeguard == DisabledSafeguard.CUT_SKIPPED;
+            || disabledSafeguard == DisabledSafeguard.DETACH_SKIPPED;
     if (server.standby() && !detached) {
       throw new NodeException(FailureKind.ERROR, "it has an upstream again: not promoted");
     }
@@ -258,7 +258,7 @@ record SimulatedNodeOperations(
     query(
         node,
         server -> {
-          effects.taken(FailoverStep.LIFT, server);
+          effects.taken(FailoverStep.UNFENCE, server);
           server.settings().lower();
           return true;
         });

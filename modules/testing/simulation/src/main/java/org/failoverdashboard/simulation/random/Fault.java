@@ -56,12 +56,12 @@ enum Fault {
   ISOLATE((simulationRun, about) ->
       about.isolate(simulationRun, "cut from everybody:", simulationRun.othersThan(about.node()))),
 
-  OBSERVERS_LOSE((simulationRun, about) -> {
+  INSTANCES_LOSE((simulationRun, about) -> {
     List<String> hosts = simulationRun.machines().stream().map(InstanceHost::host).toList();
-    return about.isolate(simulationRun, "cut from all observers:", hosts);
+    return about.isolate(simulationRun, "isolated from all instances:", hosts);
   }),
 
-  OBSERVER_LOSES((simulationRun, about) -> {
+  INSTANCE_LOSES((simulationRun, about) -> {
     String host = about.instanceHost(simulationRun).host();
     return about.isolate(simulationRun, "cut from " + host + ":", List.of(host));
   }),
@@ -72,7 +72,7 @@ enum Fault {
     return about.isolate(simulationRun, "cut from all standbys:", standbys);
   }),
 
-  OBSERVER_PAUSED((simulationRun, about) -> {
+  INSTANCE_PAUSED((simulationRun, about) -> {
     InstanceHost instanceHost = about.instanceHost(simulationRun);
     simulationRun.fault(
         instanceHost.host() + " is paused for " + about.lasts().toMillis() + " ms",
@@ -80,26 +80,26 @@ enum Fault {
     return () -> {};
   }),
 
-  OBSERVER_CRASHES((simulationRun, about) -> {
+  INSTANCE_CRASHES((simulationRun, about) -> {
     InstanceHost instanceHost = about.instanceHost(simulationRun);
     simulationRun.fault(instanceHost.host() + " crashes", instanceHost::crash);
     return instanceHost::start;
   }),
 
   /** Before its n-th call from now on: in the middle of a plan, if there is one. */
-  OBSERVER_PAUSED_AT_CALL((simulationRun, about) -> {
+  INSTANCE_PAUSED_AT_CALL((simulationRun, about) -> {
     InstanceHost instanceHost = about.instanceHost(simulationRun);
     about.runAtCall(simulationRun, instanceHost, () -> instanceHost.process().pause(about.lasts()));
     return () -> {};
   }),
 
-  OBSERVER_DIES_AT_CALL((simulationRun, about) -> {
+  INSTANCE_DIES_AT_CALL((simulationRun, about) -> {
     InstanceHost instanceHost = about.instanceHost(simulationRun);
     about.runAtCall(simulationRun, instanceHost, instanceHost::crash);
     return instanceHost::start;
   }),
 
-  OBSERVER_LOSES_RECORDS((simulationRun, about) -> {
+  INSTANCE_LOSES_RECORDS((simulationRun, about) -> {
     String host = about.instanceHost(simulationRun).host();
     simulationRun.fault(
         host + " is cut from the control database",
@@ -116,7 +116,7 @@ enum Fault {
     return () -> {};
   }),
 
-  OBSERVER_CLOCK_JUMPS((simulationRun, about) -> {
+  INSTANCE_CLOCK_JUMPS((simulationRun, about) -> {
     InstanceHost instanceHost = about.instanceHost(simulationRun);
     simulationRun.fault(
         "the wall clock of " + instanceHost.host() + " jumps",

@@ -92,7 +92,7 @@ public final class SimulationRun
     this.invariantChecker = new TimedInvariantChecker(this);
     for (int i = 1; i <= spec.observers(); i++) {
       instanceHosts.add(
-          new InstanceHost("observer-" + i, scheduler, this::environment, this::onFiberFailure));
+          new InstanceHost("instance-" + i, scheduler, this::environment, this::onFiberFailure));
     }
     instanceHosts.forEach(InstanceHost::start);
     scheduler.every(SERVER_TICK_INTERVAL, () -> servers.values().forEach(SimulatedServer::tick));
@@ -338,7 +338,7 @@ public final class SimulationRun
     trace.add("ORDERED", kind + " of " + spec.cluster().name() + " to " + target + " " + overrides);
     NodeId node = target == null ? null : nodeId(spec, target);
     UUID operationId = new UUID(scheduler.random().nextLong(), scheduler.random().nextLong());
-    Actor operator = Actor.person("operator");
+    Actor operator = Actor.user("operator");
     tables.order(
         new PendingOperation(
             operationId, spec.cluster().id(), kind, node, overrides, operator, "it is ordered"));

@@ -43,7 +43,7 @@ final class TimedInvariantChecker {
         strayPrimarySince.remove(node.name());
       } else if (now - strayPrimarySince.computeIfAbsent(node.name(), key -> now)
           > MAX_UNFENCED_DURATION.toNanos()) {
-        throw new InvariantViolation("fenced", node.name() + " came back and takes writes still");
+        throw new InvariantViolation("fenced", node.name() + " returned and still accepts writes");
       }
     }
   }
