@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 /** Checks that events of a transaction that rolls back are never counted or published. */
 final class CommittedEventsTest {
   @Test
-  void eventObserversRunOnlyAfterCommit() {
-    List<JavaParameter> observerParameters =
+  void eventListenersRunOnlyAfterCommit() {
+    List<JavaParameter> listenerParameters =
         ProductClasses.classes().stream()
             .map(JavaClass::getMethods)
             .flatMap(methods -> methods.stream().flatMap(method -> method.getParameters().stream()))
@@ -23,7 +23,7 @@ final class CommittedEventsTest {
                     && parameter.getRawType().isEquivalentTo(DomainEvent.class))
             .toList();
 
-    assertThat(observerParameters)
+    assertThat(listenerParameters)
         .isNotEmpty()
         .allSatisfy(parameter ->
             assertThat(parameter.getAnnotationOfType(Observes.class).during())

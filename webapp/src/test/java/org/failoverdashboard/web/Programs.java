@@ -24,7 +24,7 @@ public final class Programs {
 
   private Programs() {}
 
-  /** On ports that nobody has, without the data of an earlier start. */
+  /** Returns settings with free ports that discard the data of an earlier start. */
   public static DashboardServerSettings freshSettings(
       Path directory, Map<String, String> environment) {
     return DashboardServerSettings.onFreePorts(REPOSITORY, directory, environment);
@@ -38,7 +38,7 @@ public final class Programs {
         REPOSITORY, directory, ports.next(), ports.next(), environment, true);
   }
 
-  /** With a lab, on ports that nobody has. */
+  /** Returns options with a lab and free ports. */
   public static LabDashboard.Options labOptions(Path directory, Map<String, String> environment) {
     PortAllocator ports = PortAllocator.shared();
     return new LabDashboard.Options(REPOSITORY, directory, ports.next(), ports.next(), environment);

@@ -97,7 +97,7 @@ final class ChartTest {
     assertThat(pod.findValue("defaultMode").asInt()).isEqualTo(0555);
   }
 
-  /** What observers share may be away without Kubernetes taking all of them out, or ending them. */
+  /** An outage of a shared dependency must not make Kubernetes remove or restart all instances. */
   @Test
   void probesDoNotCheckSharedDependencies() throws IOException {
     JsonNode container =
@@ -198,7 +198,7 @@ final class ChartTest {
         .contains("agent.test");
   }
 
-  /** They are for whoever has no Helm, and say the same as the chart. */
+  /** The plain manifests are for users without Helm and must match the chart. */
   @Test
   void plainManifestsMatchChart() throws IOException {
     Path generatedFile = Path.of("target/manifests.yaml").toAbsolutePath();

@@ -18,7 +18,10 @@ final class Manifests {
   private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
   private static final String PROMETHEUS_API_VERSION = "monitoring.coreos.com/v1";
 
-  /** These types take whatever they do not know, unless nothing tells Jackson where to put it. */
+  /**
+   * These types accept unknown properties through an any-setter, so the mapper ignores that
+   * annotation.
+   */
   private static final ObjectMapper STRICT_MAPPER =
       new ObjectMapper()
           .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

@@ -70,7 +70,7 @@ final class PrimaryServicesTest {
     assertThat(routedEndpoint()).isEqualTo("2001:db8::4 5432");
   }
 
-  /** There is one beside each observer, and an observer may learn of a failover later. */
+  /** A controller runs beside each instance, and one instance may learn of a failover late. */
   @Test
   void staleInstanceDoesNotRouteServiceToFormerPrimary() throws IOException {
     dashboard.publish(8, "billing-iad");
@@ -81,7 +81,10 @@ final class PrimaryServicesTest {
     assertThat(routedEndpoint()).isEqualTo("10.2.0.4 5432");
   }
 
-  /** Its primary is published later, and an observer may read the inventory in between. */
+  /**
+   * The new primary is published after the term changes. An instance may read the inventory in
+   * between.
+   */
   @Test
   void doesNotRouteBackToFencedPrimaryInSameTerm() throws IOException {
     dashboard.publish(8, "billing-iad");

@@ -79,9 +79,9 @@ public final class ChildProcess {
   }
 
   /**
-   * Sends a signal to the process and everything it started. The process comes first: once it is
-   * stopped, nothing that it starts meanwhile gets away. After a STOP all of them stand still when
-   * this returns.
+   * Sends a signal to the process and its descendants. The process is signaled first, so that it
+   * cannot start a child that misses a STOP. After a STOP, all of them are stopped when this
+   * returns.
    */
   public void signalTree(Signal signal) {
     signalAndWait(signal, process.toHandle());

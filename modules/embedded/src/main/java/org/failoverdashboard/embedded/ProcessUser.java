@@ -66,7 +66,7 @@ public sealed interface ProcessUser {
   /** Drops root privileges, for hosts that forbid user namespaces. */
   record UnprivilegedUser(int uid, int gid) implements ProcessUser {
     /** The user {@code nobody} of every Linux. */
-    public static final UnprivilegedUser NOBODY = new UnprivilegedUser(65_534, 65_534);
+    public static final UnprivilegedUser OVERFLOW_USER = new UnprivilegedUser(65_534, 65_534);
 
     @Override
     public List<String> prefix() {
@@ -106,7 +106,7 @@ public sealed interface ProcessUser {
       if (Platform.uid() != 0) {
         return new CurrentOsUser();
       }
-      return namespaceWorks() ? new UserNamespace() : UnprivilegedUser.NOBODY;
+      return namespaceWorks() ? new UserNamespace() : UnprivilegedUser.OVERFLOW_USER;
     }
 
     private static boolean namespaceWorks() {

@@ -85,7 +85,7 @@ class ControlDatabaseHandleIT {
     assertThat(directory).isEmptyDirectory();
   }
 
-  /** As when somebody copied the data and forgot the file: other secrets would open nothing. */
+  /** The data was copied without the secrets file. New secrets would not give access to it. */
   @Test
   void refusesToGenerateNewSecretsForExistingData() throws IOException {
     Path version = Files.createDirectory(directory.resolve("control")).resolve("PG_VERSION");

@@ -48,7 +48,10 @@ final class DashboardServerTest {
               "redis://" + UNAVAILABLE_HOST));
   private Path war = Path.of("");
 
-  /** Stands where Liberty does, says what it was told, and is never ready unless it is told so. */
+  /**
+   * Replaces Liberty and reports the configuration that it received. It is ready only if configured
+   * to be.
+   */
   static final class Standin {
     private Standin() {}
 

@@ -73,7 +73,10 @@ class OrphanIT {
       PostgresServer postgres =
           new PostgresServer(
               PostgresSettings.of("orphan", directory.resolve("pg"), ports.next(), "secret")
-                  .as(unprivileged ? ProcessUser.UnprivilegedUser.NOBODY : ProcessUser.detect()),
+                  .as(
+                      unprivileged
+                          ? ProcessUser.UnprivilegedUser.OVERFLOW_USER
+                          : ProcessUser.detect()),
               new SystemTime());
       postgres.start();
       RedisServer redis =

@@ -36,7 +36,7 @@ class PostgresServerIT {
     return switch (ProcessUser.detect()) {
       case ProcessUser.CurrentOsUser currentUser -> Stream.of(currentUser);
       case ProcessUser.UserNamespace namespace ->
-          Stream.of(namespace, ProcessUser.UnprivilegedUser.NOBODY);
+          Stream.of(namespace, ProcessUser.UnprivilegedUser.OVERFLOW_USER);
       case ProcessUser.UnprivilegedUser unprivilegedUser -> Stream.of(unprivilegedUser);
     };
   }
@@ -177,7 +177,8 @@ class PostgresServerIT {
   @Test
   void reportsInaccessibleDirectory() throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    try (PostgresServer server = server(settings().as(ProcessUser.UnprivilegedUser.NOBODY))) {
+    try (PostgresServer server =
+        server(settings().as(ProcessUser.UnprivilegedUser.OVERFLOW_USER))) {
       assertThatThrownBy(server::start)
           .isInstanceOf(EmbeddedServerException.class)
           .hasMessageContaining("cannot access " + directory);

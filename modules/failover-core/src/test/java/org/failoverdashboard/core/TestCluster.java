@@ -177,7 +177,9 @@ public final class TestCluster {
     return this;
   }
 
-  /** The {@code application_name} of every receiver the electorate's primary had. */
+  /**
+   * Sets the {@code application_name} of every receiver that the primary had while it was healthy.
+   */
   public TestCluster withReceivers(String... names) {
     primaryReceivers = List.of(names);
     return this;
@@ -379,8 +381,8 @@ public final class TestCluster {
             c.failoverRunning(),
             c.sinceStart(),
             c.sinceLastFailover(),
-            c.storm(),
-            c.order(),
+            c.massFailure(),
+            c.request(),
             unfencedNodes,
             null,
             null));
@@ -394,8 +396,8 @@ public final class TestCluster {
         failoverRunning,
         c.sinceStart(),
         c.sinceLastFailover(),
-        c.storm(),
-        c.order());
+        c.massFailure(),
+        c.request());
   }
 
   public TestCluster votes(InstanceVote... votes) {
@@ -818,6 +820,6 @@ public final class TestCluster {
   public TestCluster withHookStatus(HookStatus status) {
     return withContext(c ->
         new DecisionContext(
-            true, true, false, c.sinceStart(), null, null, c.order(), List.of(), null, status));
+            true, true, false, c.sinceStart(), null, null, c.request(), List.of(), null, status));
   }
 }

@@ -123,7 +123,7 @@ public final class TestFleet {
     return this;
   }
 
-  /** The standbys of that cluster go on hearing its primary. */
+  /** Makes the standbys of that cluster keep receiving from its primary. */
   public TestFleet witnessedAlive(int number) {
     witnessedClusters.add(number);
     return stillStreaming(number);

@@ -23,7 +23,7 @@ public final class TestEvents {
 
   public DomainEvent event(String stream, String type, Map<String, Object> payload) {
     return new DomainEvent(
-        nextId(), stream, type, START_TIME, Actor.observer("test"), null, "It happened", payload);
+        nextId(), stream, type, START_TIME, Actor.instance("test"), null, "It happened", payload);
   }
 
   public DomainEvent numberedEvent(int number) {

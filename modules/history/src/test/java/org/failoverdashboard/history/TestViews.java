@@ -52,11 +52,11 @@ public final class TestViews {
         START_TIME);
   }
 
-  /** The event by which that observer tells what it sees. */
+  /** Returns the event in which that instance records its view. */
   public static DomainEvent viewEvent(
       UUID id, Instant observedAt, String instanceName, ClusterView view) {
     String stream = DomainEvent.viewStream(view.name());
-    Actor actor = Actor.observer(instanceName);
+    Actor actor = Actor.instance(instanceName);
     return new DomainEvent(
         id, stream, ViewEvents.TYPE, observedAt, actor, null, "", ViewEvents.payload(view));
   }

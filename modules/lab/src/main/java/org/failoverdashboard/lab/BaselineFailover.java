@@ -117,7 +117,7 @@ public final class BaselineFailover {
   }
 
   private Connection openConnection(LabNode node) throws SQLException {
-    Credentials credentials = cluster.observer();
+    Credentials credentials = cluster.dashboardRole();
     return DriverManager.getConnection(
         "jdbc:postgresql://"
             + node.address()

@@ -27,9 +27,9 @@ public final class DashboardClient {
   private final String authorizationHeader;
 
   /**
-   * What came back, whatever the status.
+   * A response with any status.
    *
-   * @param version of what was asked for; empty where it has none
+   * @param version the version of the requested resource; empty if it has none
    */
   public record Answer(int status, String version, JsonNode body) {}
 
@@ -79,7 +79,7 @@ public final class DashboardClient {
     return requireSuccess("POST", path, exchange(request));
   }
 
-  /** Sends a JSON document and returns what came back, whatever the status. */
+  /** Sends a JSON document and returns the response, whatever its status. */
   public Answer send(String method, String path, String json) {
     return exchange(jsonRequest(method, path, json));
   }

@@ -109,7 +109,7 @@ public final class DataDirectories {
       throw e;
     }
 
-    /** A running server may drop a file meanwhile; its WAL tells so. */
+    /** A running server may delete a file during the copy. Its WAL records the deletion. */
     private void copyIfExists(Path file) throws IOException {
       try {
         Files.copy(file, targetPath(file), StandardCopyOption.COPY_ATTRIBUTES);

@@ -20,7 +20,7 @@ import org.failoverdashboard.regions.api.policy.PolicyForm;
 
 /** Defines the two clusters and six regions of the demo. */
 public final class DemoTopology {
-  /** Where the demo's observer and its clients stand. */
+  /** The region of the demo's instance and its clients. */
   public static final String INSTANCE_REGION = "eu-central-1";
 
   /** What the asynchronous cluster may lose in a failover. */
@@ -69,7 +69,7 @@ public final class DemoTopology {
         "ap-northeast-1");
   }
 
-  /** The inventory of these clusters, with the observers' passwords in it. */
+  /** Returns the inventory of these clusters, including the monitoring passwords. */
   public static InventoryForm inventory(List<LabCluster> clusters) {
     List<RegionForm> regions = REGIONS.stream().filter(region -> isUsed(region, clusters)).toList();
     return new InventoryForm(regions, clusters.stream().map(DemoTopology::clusterForm).toList());
@@ -123,7 +123,7 @@ public final class DemoTopology {
   }
 
   private static NodeForm nodeForm(LabCluster cluster, LabNode node, boolean primary) {
-    Credentials credentials = cluster.observer();
+    Credentials credentials = cluster.dashboardRole();
     return new NodeForm(
         node.name(),
         node.region(),

@@ -146,8 +146,8 @@ public final class LabCluster implements AutoCloseable {
   }
 
   /** The user of the dashboard and the standbys, with the privileges of roles.sql. */
-  public Credentials observer() {
-    return new Credentials("failover", secrets.observer(), "postgres");
+  public Credentials dashboardRole() {
+    return new Credentials("failover", secrets.monitor(), "postgres");
   }
 
   /** For clients: owns the table {@code ticks} of database {@code app}. */
@@ -157,7 +157,7 @@ public final class LabCluster implements AutoCloseable {
 
   /** How the node streams from the primary; contains the password. */
   String conninfo(LabNode node, LabNode primary) {
-    return node.conninfo(primary, "failover", secrets.observer());
+    return node.conninfo(primary, "failover", secrets.monitor());
   }
 
   /** Waits until all the others stream from the node; false when they do not in time. */
@@ -252,7 +252,7 @@ public final class LabCluster implements AutoCloseable {
             .formatted(LabSecrets.fastScramSecret(secrets.superuser())),
         Resources.text(NodeSetupScript.class, "roles.sql"),
         "CREATE ROLE failover LOGIN REPLICATION PASSWORD '%s' IN ROLE failover_act"
-            .formatted(secrets.observer()),
+            .formatted(secrets.monitor()),
         "CREATE ROLE writer LOGIN PASSWORD '%s'".formatted(secrets.writer()),
         "CREATE DATABASE app OWNER writer STRATEGY file_copy");
     executeSql(

@@ -52,9 +52,9 @@ public final class LabDashboard implements AutoCloseable {
     }
 
     /**
-     * Failover Dashboard as people run it, on ports that nobody has: for benchmarks.
+     * Returns options for benchmarks: the production configuration, on free ports.
      *
-     * @param variables of which {@code FAILOVER_TUNING} alone counts
+     * @param variables only {@code FAILOVER_TUNING} is used
      */
     public static Options onFreePorts(
         Path repository, Path directory, Map<String, String> variables) {

@@ -11,12 +11,12 @@ import org.failoverdashboard.lab.network.FaultProxy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One PostgreSQL server of a lab cluster, with the network in front of it.
+ * One PostgreSQL server of a lab cluster, with its network proxies.
  *
- * @param name under which it streams
- * @param region code of the region in which it stands
- * @param clientProxy between it and observers and clients; null where they reach it without one
- * @param replicationProxy between it and the other nodes; null where they reach it without one
+ * @param name the name under which it streams
+ * @param region the code of its region
+ * @param clientProxy the proxy for instances and clients; null if they connect directly
+ * @param replicationProxy the proxy for the other nodes; null if they connect directly
  */
 public record LabNode(
     String name,
@@ -26,7 +26,7 @@ public record LabNode(
     @Nullable FaultProxy replicationProxy)
     implements AutoCloseable {
 
-  /** Where observers and clients reach it. */
+  /** Returns the address for instances and clients. */
   public HostPort address() {
     return addressVia(clientProxy);
   }
@@ -37,9 +37,9 @@ public record LabNode(
   }
 
   /**
-   * Between it and observers and clients.
+   * Returns the proxy for instances and clients.
    *
-   * @throws LabException where the lab was started without proxies
+   * @throws LabException if the lab was started without proxies
    */
   @Override
   public FaultProxy clientProxy() {

@@ -5,7 +5,7 @@ import java.util.HexFormat;
 import org.postgresql.util.PasswordUtil;
 
 /** The passwords generated for one lab. */
-public record LabSecrets(String superuser, String observer, String writer) {
+public record LabSecrets(String superuser, String monitor, String writer) {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   /** The same for all clusters of a JVM, so that they can share a data directory template. */

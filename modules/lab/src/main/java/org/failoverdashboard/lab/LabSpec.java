@@ -32,9 +32,8 @@ public record LabSpec(
     @Nullable Path installed) {
 
   /**
-   * PostgreSQL's default is 16. A promotion writes and syncs a whole one, and where all servers of
-   * a lab share one disk that would tell more of the disk than of a failover
-   * (docs/reference/performance.md, Bare program).
+   * PostgreSQL's default is 16. A promotion writes and syncs a whole segment. All servers of a lab
+   * share one disk, so larger segments would mostly measure that disk.
    */
   public static final int WAL_SEGMENT_MEGABYTES = 1;
 

@@ -15,13 +15,13 @@ public record LabStatus(List<ClusterStatus> clusters) {
   public record ClusterStatus(String name, boolean synchronous, List<NodeStatus> nodes) {}
 
   /**
-   * One node.
+   * The status of one node.
    *
    * @param role {@code primary}, {@code standby} or {@code down}
-   * @param pid of its postmaster; null when it does not run
-   * @param port of the server itself, behind the proxies
-   * @param address for observers and clients
-   * @param replicationAddress for the other nodes
+   * @param pid the postmaster's process ID; null if it is not running
+   * @param port the port of the server itself, behind the proxies
+   * @param address the address for instances and clients
+   * @param replicationAddress the address for the other nodes
    */
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
   public record NodeStatus(

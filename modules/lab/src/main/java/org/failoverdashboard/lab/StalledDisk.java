@@ -31,9 +31,9 @@ public final class StalledDisk implements AutoCloseable {
   }
 
   /**
-   * Wedges the disk of a primary until this is closed or the server is killed.
+   * Stalls the disk of a primary until this is closed or the server is killed.
    *
-   * @throws LabException when commits go on all the same
+   * @throws LabException if commits still complete
    */
   public static StalledDisk under(LabNode primary, Time time) {
     PostgresServer server = primary.server();

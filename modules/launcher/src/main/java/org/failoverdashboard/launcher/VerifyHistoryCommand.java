@@ -102,7 +102,7 @@ final class VerifyHistoryCommand implements LauncherCommand {
         .formatted(
             first.path(),
             Objects.requireNonNullElse(first.stored(), "absent"),
-            Objects.requireNonNullElse(first.told(), "absent"));
+            Objects.requireNonNullElse(first.replayed(), "absent"));
   }
 
   private static String describeBrokenChain(HashChainReport report, InvalidEvent firstInvalid) {

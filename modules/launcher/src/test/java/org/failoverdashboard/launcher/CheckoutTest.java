@@ -21,7 +21,7 @@ class CheckoutTest {
   private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
   private static final Path SCRIPTS = Path.of("scripts");
 
-  /** Builds what the real one would, with the rights that Liberty's archive has. */
+  /** Creates the output of a real build, with the file permissions of Liberty's archive. */
   private static final String FAKE_MAVEN_SCRIPT =
       """
       #!/bin/sh

@@ -114,7 +114,7 @@ final class DebianPackageIT {
         .isEqualTo("rw-r-----");
     ReleaseIT.writeAdminCenterSettings(data.resolve("liberty/conf"), tlsPort);
     runAndCapture("chown", "-R", NAME + ":", "/var/lib/" + NAME);
-    // An upgrade, from itself, where somebody wants no such file.
+    // Upgrade to the same version after an administrator has deleted the settings file.
     Files.delete(settings);
     runAndCapture("dpkg", "--install", "/package.deb");
     assertThat(settings).doesNotExist();

@@ -62,7 +62,7 @@ final class ReleaseIT {
               + "\\?(classifier=(?<classifier>[^&]+)&)?type=jar");
 
   /** The user {@code nobody} of every Linux: PostgreSQL wants one that has a name. */
-  private static final List<String> RUN_AS_NOBODY =
+  private static final List<String> RUN_UNPRIVILEGED =
       List.of("/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups");
 
   /** What it says last when it has started. */
@@ -82,7 +82,7 @@ final class ReleaseIT {
       Files.setPosixFilePermissions(sharedDirectory, PosixFilePermissions.fromString("rwx--x--x"));
     }
     runTar(Files.newInputStream(releaseArtifact(".tar.gz")), "-xz", "--strip-components=1");
-    // Whoever upgrades moves the data and settings of the release before to this place.
+    // For an upgrade, the user moves the previous release's data and settings here.
     assertThat(directory.resolve("data")).doesNotExist();
     writeAdminCenterSettings(directory.resolve("conf"), tlsPort);
     runTar(new XZInputStream(Files.newInputStream(EARLIER_RELEASE.resolve("data.tar.xz"))), "-x");
@@ -203,7 +203,7 @@ final class ReleaseIT {
     assertThat(runAndCapture("restore", "now.backup", "--data", "restored")).contains("paused");
   }
 
-  /** Of somebody who has this program watch it. */
+  /** Starts a user's own server for Failover Dashboard to monitor. */
   private PostgresServer startMonitoredServer() {
     PostgresServer server =
         new PostgresServer(
@@ -251,7 +251,7 @@ final class ReleaseIT {
     }
   }
 
-  /** Nobody, as long as it is being replaced. */
+  /** Returns the primary's name, or an empty string during a failover. */
   private String primaryOfOrders() throws IOException {
     return runAndCapture("demo", "status")
         .lines()
@@ -286,7 +286,7 @@ final class ReleaseIT {
   }
 
   private ProcessBuilder processBuilder(String... arguments) {
-    List<String> command = new ArrayList<>(isRoot() ? RUN_AS_NOBODY : List.of());
+    List<String> command = new ArrayList<>(isRoot() ? RUN_UNPRIVILEGED : List.of());
     command.add(directory.resolve("bin/failover").toString());
     command.addAll(List.of(arguments));
     ProcessBuilder builder =
@@ -316,7 +316,7 @@ final class ReleaseIT {
     return builder;
   }
 
-  /** Reads to the line that begins so; what comes after that it may say to nobody. */
+  /** Reads up to the first line with this prefix. Later output is not returned. */
   static String awaitLine(Process process, String last) throws IOException {
     StringBuilder output = new StringBuilder();
     var lines = process.inputReader(UTF_8);

@@ -185,7 +185,7 @@ class RotateKeyCommandIT {
         oldCipher.encrypt(SSH_KEY_ID, "of the SSH key"));
   }
 
-  /** Whoever adds a column of encrypted bytes has to add it to SecretKeyRotation, and here. */
+  /** A new encrypted column must be added to SecretKeyRotation and to this test. */
   @Test
   void rotationCoversEveryEncryptedColumn() throws SQLException {
     String sql =
@@ -299,7 +299,10 @@ class RotateKeyCommandIT {
     }
   }
 
-  /** A failover writes its steps: it is not kept waiting behind somebody else's lock. */
+  /**
+   * A failover must be able to record its steps, so the rotation must not block it while waiting
+   * for a lock.
+   */
   @Test
   void lockTimeoutLeavesSecretsUnchanged() throws SQLException {
     try (Connection blockingConnection = controlDatabase.getConnection();

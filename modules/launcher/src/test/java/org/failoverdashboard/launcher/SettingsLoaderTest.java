@@ -176,7 +176,7 @@ final class SettingsLoaderTest {
         .contains("FAILOVER_NODE_TLS", "FAILOVER_OIDC_GROUP_CLAIM");
   }
 
-  /** It makes them up for each service; nobody can take them away. */
+  /** Kubernetes generates these variables for each service, so they are not misspelled settings. */
   @Test
   void ignoresKubernetesServiceVariables() {
     assertThat(
@@ -315,7 +315,7 @@ final class SettingsLoaderTest {
         .doesNotContainKey("FAILOVER_SECRET_KEY");
   }
 
-  /** As whoever asks for the status may not know the passwords. */
+  /** A user who requests the status may not be allowed to read the passwords. */
   @Test
   void unprivilegedCommandsSkipUnreadableSecrets() throws IOException {
     String file = "FAILOVER_HTTP_PORT=8080\nFAILOVER_DB_PASSWORD_FILE=/nowhere";

@@ -40,7 +40,10 @@ class StartCommandTest {
     assertThat(data.resolve("control/PG_VERSION")).exists();
   }
 
-  /** Whoever upgrades moves the data there, and has the earlier release still running at times. */
+  /**
+   * During an upgrade, the data may already be in place while the previous release is still
+   * running.
+   */
   @Test
   void portConflictFailsBeforeCreatingOrUpgradingDatabase(@TempDir Path home) throws IOException {
     Path data = home.resolve("data");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StateDirectoryTest {
   @TempDir private Path parent;
 
-  /** Whoever was given a directory may write nowhere beside it. */
+  /** The process may have write access only to the given directory. */
   @Test
   void writesNothingOutsideDirectory() throws IOException {
     Path directory = Files.createDirectory(parent.resolve("given"));

@@ -92,7 +92,7 @@ public class ChecklistResource {
     List<Incident> incidents = readinessDetails.recentIncidents();
     for (Cluster cluster : inventory.clusters()) {
       ReadinessItem item = readinessDetails.of(cluster, incidents);
-      if (!item.watchedOnly()) {
+      if (!item.monitorOnly()) {
         items.addAll(
             ChecklistRules.ofCluster(
                 clusterFacts(cluster, item, lastDrills.get(cluster.name())),

@@ -48,7 +48,7 @@ final class ChecklistRules {
    */
   record ClusterFacts(
       ReadinessItem readiness,
-      int observersRequired,
+      int requiredVotes,
       boolean routeDeclared,
       @Nullable String routeProblem,
       boolean archives,
@@ -108,7 +108,7 @@ final class ChecklistRules {
     ChecklistRules rules = new ChecklistRules(name);
     List<ChecklistItem> items = new ArrayList<>(List.of(rules.protection(facts.readiness())));
     items.add(
-        facts.observersRequired() > 1 || !redundant
+        facts.requiredVotes() > 1 || !redundant
             ? rules.done("quorum", "The quorum suits the number of instances.")
             : rules.open(
                 "quorum",
@@ -183,7 +183,7 @@ final class ChecklistRules {
                 Stream.of(readiness.verdict().reason())
                     .filter(_ -> !Boolean.TRUE.equals(readiness.ready())),
                 readiness.findings().stream()
-                    .filter(_ -> readiness.needsSomebody())
+                    .filter(_ -> readiness.needsAction())
                     .map(Finding::consequence),
                 readiness.unverified().stream().map(Finding::consequence),
                 readiness.coverage().stream()

@@ -23,8 +23,8 @@ public class NodePrivilegesResource {
   @Inject private NodePrivilegeService privilegeService;
 
   /** The privileges that Failover Dashboard uses, and whether each is granted. */
-  public record Rights(List<NodePrivilege> items) {
-    public Rights {
+  public record Privileges(List<NodePrivilege> items) {
+    public Privileges {
       items = List.copyOf(items);
     }
   }
@@ -37,7 +37,8 @@ public class NodePrivilegesResource {
           "Queries the server as the user configured in the inventory. Each missing"
               + " privilege is returned with its purpose and the statement that grants it.")
   @APIResponse(responseCode = "200", description = "Each privilege and whether it is granted")
-  public Rights rights(@PathParam("cluster") String cluster, @PathParam("node") String node) {
-    return new Rights(privilegeService.of(cluster, node));
+  public Privileges privileges(
+      @PathParam("cluster") String cluster, @PathParam("node") String node) {
+    return new Privileges(privilegeService.of(cluster, node));
   }
 }

@@ -12,7 +12,7 @@ import org.failoverdashboard.common.network.HostPort;
  * @param servers the directory's servers; the first that responds is used
  * @param secrecy the TLS mode
  * @param bindDn the account for searches; empty for anonymous
- * @param people the base DN of users
+ * @param users the base DN of users
  * @param filter the user filter, with {@code {0}} for the name
  * @param ids immutable id attributes; the first one present is used
  * @param groups the user attribute that lists groups

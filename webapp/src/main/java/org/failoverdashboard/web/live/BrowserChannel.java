@@ -39,7 +39,10 @@ final class BrowserChannel {
   private int lastSendCount;
   private int stalledSeconds;
 
-  /** What is on its way; null when that tells what others have known for long. */
+  /**
+   * The frame that is being sent. It is null for catch-up frames, which other browsers received
+   * long ago.
+   */
   private volatile @Nullable WebSocketFrame currentUpdate;
 
   private volatile boolean closed;

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.web.live.PushMessage.Slice;
 import org.failoverdashboard.web.live.status.DashboardState;
-import org.failoverdashboard.web.live.status.ObserverStatus;
+import org.failoverdashboard.web.live.status.InstanceStatus;
 
 /**
  * Caches serialized dashboard snapshots for one second per visibility, so that simultaneous
@@ -96,7 +96,7 @@ final class DashboardSnapshotCache {
     int maxSize =
         Math.max(
             Math.max(dashboardState.clusters().size(), dashboardState.regions().size()),
-            dashboardState.observers().stream()
+            dashboardState.instances().stream()
                 .mapToInt(instance -> instance.sees().size())
                 .max()
                 .orElse(0));
@@ -106,8 +106,8 @@ final class DashboardSnapshotCache {
   }
 
   private static Slice buildSlice(DashboardState dashboardState, int number) {
-    List<ObserverStatus> instances = new ArrayList<>();
-    for (ObserverStatus instance : dashboardState.observers()) {
+    List<InstanceStatus> instances = new ArrayList<>();
+    for (InstanceStatus instance : dashboardState.instances()) {
       instances.add(instance.with(sliceOf(instance.sees(), number)));
     }
     return new Slice(
@@ -124,14 +124,14 @@ final class DashboardSnapshotCache {
   /** The picture with the clusters, regions and sights of that slice alone. */
   private static DashboardState restrictToSlice(DashboardState state, Slice slice) {
     return new DashboardState(
-        state.observer(),
-        slice.observers(),
+        state.instance(),
+        slice.instances(),
         slice.clusters(),
         slice.regions(),
         state.incidents(),
         state.events(),
         state.degraded(),
         state.simulations(),
-        state.handsOff());
+        state.suspended());
   }
 }

@@ -39,9 +39,9 @@ public class LiveEventQueue {
   private static final System.Logger LOG = System.getLogger(LiveEventQueue.class.getName());
 
   /**
-   * For one browser: frames of half a second or more, which all share, and what a thousand clusters
-   * are and how each of two observers sees them. To send everything anew instead would cost more
-   * than all that waits.
+   * The queue limits for one browser. They cover at least half a second of shared frames, plus a
+   * thousand clusters and two instances' views of each. Resending everything would cost more than
+   * sending this backlog.
    */
   private static final BrowserChannel.Room ROOM = new BrowserChannel.Room(128, 4_096);
 
@@ -68,7 +68,10 @@ public class LiveEventQueue {
     return sendExecutor;
   }
 
-  /** Runs before other listeners to keep the display latency low (CDI 4.1, "Observer ordering"). */
+  /**
+   * Runs before other listeners to keep the display latency low (CDI 4.1, ordering by
+   * {@code @Priority}).
+   */
   void onChanged(@Observes @Priority(0) ClusterViewChanged changed) {
 
     runner.offer(() ->
@@ -104,7 +107,7 @@ public class LiveEventQueue {
   void onChanged(@Observes PeerViewChanged changed) {
     runner.offer(() ->
         new Change.SightMoved(
-            changed.sight().observer(),
+            changed.sight().instance(),
             InstanceStatusService.item(changed.sight()),
             time.nanoTime()));
   }
@@ -120,7 +123,7 @@ public class LiveEventQueue {
 
   /** A second has passed. */
   void tick(List<Degraded> degraded) {
-    runner.offer(() -> new Change.ObserversMoved(instanceStatus.now(), time.nanoTime()));
+    runner.offer(() -> new Change.InstancesChanged(instanceStatus.now(), time.nanoTime()));
     runner.offer(() -> new Change.Tick(degraded));
     summaries.due(live.clusters()).forEach(this::refreshReadiness);
   }
@@ -168,7 +171,7 @@ public class LiveEventQueue {
               ? new Change.ViewChanged(due)
               : new Change.ReadinessMoved(due, readiness));
     }
-    changes.add(new Change.ObserversMoved(instanceStatus.now(), sinceNanos));
+    changes.add(new Change.InstancesChanged(instanceStatus.now(), sinceNanos));
     changes.add(new Change.Tick(components.degraded()));
     return changes;
   }

@@ -16,8 +16,8 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.web.live.PushMessage.InstanceSummary;
 import org.failoverdashboard.web.live.PushMessage.NodeNumbers;
-import org.failoverdashboard.web.live.PushMessage.ObserverHead;
 import org.failoverdashboard.web.live.SerializedPush.Audience;
 import org.failoverdashboard.web.live.UpdateThrottle.BatchTimer;
 import org.failoverdashboard.web.live.UpdateThrottle.MetricsBandwidthBudget;
@@ -25,8 +25,8 @@ import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.DashboardState;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 import org.failoverdashboard.web.live.status.DashboardStateService;
-import org.failoverdashboard.web.live.status.ObserverStatus;
-import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
+import org.failoverdashboard.web.live.status.InstanceStatus;
+import org.failoverdashboard.web.live.status.InstanceStatus.Sees;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +72,7 @@ final class LiveFeed {
   private long seq;
   private long eventCount;
 
-  /** Another one from each change of the inventory on: what is missed over it cannot be told. */
+  /** Changes with every inventory change, because missed updates cannot be replayed across one. */
   private String epoch;
 
   private int restartCount;
@@ -116,7 +116,7 @@ final class LiveFeed {
               sinceNanos,
               (n, timestamp) -> new PushMessage.OfEvent(n, timestamp, event));
       case Change.InventoryMoved() -> startNewEpoch();
-      case Change.ObserversMoved(var instances, long sinceNanos) ->
+      case Change.InstancesChanged(var instances, long sinceNanos) ->
           sendInstanceChanges(instances, sinceNanos);
       case Change.SightMoved(String instanceName, var observation, long sinceNanos) ->
           sendObservationIfChanged(instanceName, observation, sinceNanos);
@@ -247,16 +247,16 @@ final class LiveFeed {
     return event.cluster().map(Audience::of).orElse(Audience.UNRESTRICTED_USERS);
   }
 
-  private void sendInstanceChanges(List<ObserverStatus> instances, long sinceNanos) {
+  private void sendInstanceChanges(List<InstanceStatus> instances, long sinceNanos) {
     if (sentStates.updateHeadsIfChanged(instances)) {
-      List<ObserverHead> heads = instances.stream().map(ObserverHead::from).toList();
+      List<InstanceSummary> heads = instances.stream().map(InstanceSummary::from).toList();
       enqueuePush(
           "observers",
           Audience.ALL_USERS,
           sinceNanos,
-          (n, timestamp) -> new PushMessage.OfObservers(n, timestamp, heads));
+          (n, timestamp) -> new PushMessage.OfInstances(n, timestamp, heads));
     }
-    for (ObserverStatus instance : instances) {
+    for (InstanceStatus instance : instances) {
       instance
           .sees()
           .forEach(
@@ -352,21 +352,24 @@ final class LiveFeed {
 
   /** Remembers the instance states already sent, so that only changes are sent again. */
   private static final class SentInstanceStates {
-    private List<ObserverHead> heads = List.of();
+    private List<InstanceSummary> heads = List.of();
     private final Map<String, Map<String, Sees>> sentByInstance = new HashMap<>();
 
-    /** Whether who watches or leads differs from what was told last; then this counts as told. */
-    boolean updateHeadsIfChanged(List<ObserverStatus> instances) {
-      List<ObserverHead> now =
-          instances.stream().map(instance -> ObserverHead.from(instance).withoutAge()).toList();
+    /**
+     * Returns whether the instances or the leader differ from those last sent, and records them as
+     * sent.
+     */
+    boolean updateHeadsIfChanged(List<InstanceStatus> instances) {
+      List<InstanceSummary> now =
+          instances.stream().map(instance -> InstanceSummary.from(instance).withoutAge()).toList();
       boolean statusChanged = !now.equals(heads);
       heads = now;
-      Set<String> names = new HashSet<>(instances.stream().map(ObserverStatus::name).toList());
+      Set<String> names = new HashSet<>(instances.stream().map(InstanceStatus::name).toList());
       sentByInstance.keySet().retainAll(names);
       return statusChanged;
     }
 
-    /** Whether it says something else than was told last; then it counts as told. */
+    /** Returns whether the view differs from the one last sent, and records it as sent. */
     boolean updateIfChanged(String instanceName, Sees observation) {
       Map<String, Sees> sentByCluster =
           sentByInstance.computeIfAbsent(instanceName, _ -> new HashMap<>());
@@ -395,16 +398,17 @@ final class LiveFeed {
     record InventoryMoved() implements Change {}
 
     /**
-     * All observers as they are now: one may have come, gone, taken the lead; or nothing changed.
+     * The current status of all instances. One may have joined, left or become the leader, or
+     * nothing may have changed.
      */
-    record ObserversMoved(List<ObserverStatus> observers, long sinceNanos) implements Change {
-      public ObserversMoved {
-        observers = List.copyOf(observers);
+    record InstancesChanged(List<InstanceStatus> instances, long sinceNanos) implements Change {
+      public InstancesChanged {
+        instances = List.copyOf(instances);
       }
     }
 
-    /** Another observer sees something else of a cluster than before. */
-    record SightMoved(String observer, Sees sight, long sinceNanos) implements Change {}
+    /** Another instance's view of a cluster has changed. */
+    record SightMoved(String instance, Sees sight, long sinceNanos) implements Change {}
 
     /** A second has passed. */
     record Tick(List<Degraded> degraded) implements Change {

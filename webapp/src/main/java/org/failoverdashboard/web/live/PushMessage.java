@@ -15,9 +15,9 @@ import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
 import org.failoverdashboard.web.live.status.DashboardState;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
+import org.failoverdashboard.web.live.status.InstanceStatus;
+import org.failoverdashboard.web.live.status.InstanceStatus.Sees;
 import org.failoverdashboard.web.live.status.LagStatus;
-import org.failoverdashboard.web.live.status.ObserverStatus;
-import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = PushMessage.OfIncident.class, name = "incident"),
   @JsonSubTypes.Type(value = PushMessage.OfEvent.class, name = "event"),
   @JsonSubTypes.Type(value = PushMessage.OfDegraded.class, name = "degraded"),
-  @JsonSubTypes.Type(value = PushMessage.OfObservers.class, name = "observers"),
+  @JsonSubTypes.Type(value = PushMessage.OfInstances.class, name = "observers"),
   @JsonSubTypes.Type(value = PushMessage.OfSight.class, name = "sees"),
   @JsonSubTypes.Type(value = PushMessage.Pulse.class, name = "pulse"),
 })
@@ -54,12 +54,12 @@ sealed interface PushMessage {
   /**
    * One slice of a snapshot. Nothing in it stands in another.
    *
-   * @param observers each with what it sees of some clusters
+   * @param instances each with what it sees of some clusters
    */
   record Slice(
       List<ClusterStatus> clusters,
       List<Region> regions,
-      @JsonProperty("observers") List<ObserverStatus> observers) {}
+      @JsonProperty("observers") List<InstanceStatus> instances) {}
 
   /** The client knows everything up to this number; what it missed follows. */
   record Resumed(String epoch, long seq, Instant at) implements PushMessage {}
@@ -73,11 +73,12 @@ sealed interface PushMessage {
   record OfDegraded(long seq, Instant at, List<Degraded> degraded) implements PushMessage {}
 
   /** Who watches or leads has changed: all of them, without what they see. */
-  record OfObservers(long seq, Instant at, @JsonProperty("observers") List<ObserverHead> observers)
+  record OfInstances(
+      long seq, Instant at, @JsonProperty("observers") List<InstanceSummary> instances)
       implements PushMessage {}
 
-  /** An observer sees something else of one cluster than before. */
-  record OfSight(long seq, Instant at, @JsonProperty("observer") String observer, Sees sees)
+  /** An instance's view of one cluster has changed. */
+  record OfSight(long seq, Instant at, @JsonProperty("observer") String instance, Sees sees)
       implements PushMessage {}
 
   /**
@@ -124,8 +125,8 @@ sealed interface PushMessage {
     }
   }
 
-  /** An {@link ObserverStatus} without what it sees. */
-  record ObserverHead(
+  /** An {@link InstanceStatus} without what it sees. */
+  record InstanceSummary(
       String name,
       boolean here,
       boolean leads,
@@ -133,8 +134,8 @@ sealed interface PushMessage {
       @Nullable Instant startedAt,
       long ageMs) {
 
-    static ObserverHead from(ObserverStatus instance) {
-      return new ObserverHead(
+    static InstanceSummary from(InstanceStatus instance) {
+      return new InstanceSummary(
           instance.name(),
           instance.here(),
           instance.leads(),
@@ -144,8 +145,8 @@ sealed interface PushMessage {
     }
 
     /** What is worth a message: all but its age. */
-    ObserverHead withoutAge() {
-      return new ObserverHead(name, here, leads, lost, startedAt, 0);
+    InstanceSummary withoutAge() {
+      return new InstanceSummary(name, here, leads, lost, startedAt, 0);
     }
   }
 }

@@ -56,10 +56,10 @@ record SerializedPush(String key, long seq, String text, long sinceNanos, Audien
     }
 
     /**
-     * Writes one that everybody is told.
+     * Serializes a push for all users.
      *
-     * @param key what it speaks of
-     * @param sinceNanos when what it tells became known, by the monotonic clock
+     * @param key the subject of the push
+     * @param sinceNanos when the change became known, by the monotonic clock
      */
     SerializedPush write(String key, long seq, long sinceNanos, Numbered numbered) {
       try {

@@ -74,10 +74,11 @@ final class UpdateThrottle {
   }
 
   /**
-   * Something else that is told with a cluster changed: its view goes at once, as a whole.
+   * Queues the whole view for immediate sending, because other data that is pushed with the cluster
+   * has changed.
    *
-   * @param due with the view as it was at that moment or later; one that became known since then
-   *     goes in its place. When a view was sent says nothing of how old it is
+   * @param due holds the view from the time of the change or later. A more recently observed view
+   *     replaces it. The time at which a view was sent does not indicate its age
    */
   void enqueueUrgent(Due due) {
     ClusterId id = due.view().id();

@@ -267,7 +267,7 @@ class ClusterMetrics {
   /** Readiness does not apply to a monitor-only or standby cluster. */
   static Double readinessValue(
       ClusterView view, Readiness readiness, Predicate<ClusterId> verdictIsReady) {
-    return readiness.watchedOnly() || view.diagnosis().kind() == Diagnosis.Kind.FOLLOWING
+    return readiness.monitorOnly() || view.diagnosis().kind() == Diagnosis.Kind.FOLLOWING
         ? UNKNOWN_VALUE
         : toGaugeValue(verdictIsReady.test(view.id()));
   }

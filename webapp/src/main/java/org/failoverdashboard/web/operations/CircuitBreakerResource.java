@@ -29,38 +29,38 @@ public class CircuitBreakerResource {
    * The state of the circuit breaker.
    *
    * @param on whether it blocks automatic failovers
-   * @param observer the responding instance; each has its own breaker
+   * @param instance the responding instance; each has its own breaker
    * @param leads whether that is the leader instance
    * @param failing how many clusters failed together; null unless tripped
-   * @param watched how many are monitored; null unless tripped
+   * @param monitored how many are monitored; null unless tripped
    * @param lastingMs the time since it tripped; null unless tripped
    * @param reason a description
    */
-  public record BrakeItem(
+  public record CircuitBreakerItem(
       boolean on,
-      @JsonProperty("observer") String observer,
+      @JsonProperty("observer") String instance,
       boolean leads,
       @Nullable Integer failing,
-      @JsonProperty("watched") @Nullable Integer watched,
+      @JsonProperty("watched") @Nullable Integer monitored,
       @Nullable Long lastingMs,
       String reason) {
-    static BrakeItem from(CircuitBreakerState state) {
-      MassFailure massFailure = state.storm();
+    static CircuitBreakerItem from(CircuitBreakerState state) {
+      MassFailure massFailure = state.massFailure();
       return massFailure == null
-          ? new BrakeItem(
+          ? new CircuitBreakerItem(
               false,
-              state.observer(),
+              state.instance(),
               state.leads(),
               null,
               null,
               null,
               "the circuit breaker has not tripped")
-          : new BrakeItem(
+          : new CircuitBreakerItem(
               true,
-              state.observer(),
+              state.instance(),
               state.leads(),
               massFailure.failing(),
-              massFailure.watched(),
+              massFailure.monitored(),
               massFailure.lasting().toMillis(),
               massFailure.describe()
                   + ": automatic failover is blocked until the circuit breaker is released");
@@ -79,8 +79,8 @@ public class CircuitBreakerResource {
               + " outage does, or after all clusters have been healthy for a while. Each"
               + " instance has its own state.")
   @APIResponse(responseCode = "200", description = "The state and the number of failing clusters")
-  public BrakeItem state() {
-    return BrakeItem.from(circuitBreaker.state());
+  public CircuitBreakerItem state() {
+    return CircuitBreakerItem.from(circuitBreaker.state());
   }
 
   @POST
@@ -92,7 +92,7 @@ public class CircuitBreakerResource {
               + " Later failures can trip it again.")
   @APIResponse(responseCode = "200", description = "The released circuit breaker")
   @APIResponse(responseCode = "409", ref = "Problem")
-  public BrakeItem release(@Nullable ReasonForm form) {
-    return BrakeItem.from(circuitBreaker.release(caller.actor(), ReasonForm.given(form)));
+  public CircuitBreakerItem release(@Nullable ReasonForm form) {
+    return CircuitBreakerItem.from(circuitBreaker.release(caller.actor(), ReasonForm.given(form)));
   }
 }

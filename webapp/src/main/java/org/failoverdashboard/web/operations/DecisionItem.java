@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param lossExcluded whether acknowledged commits are proven safe; null without a candidate
  * @param candidates in promotion order, blocked ones last
  * @param vetoes the blocking guards, each with how to override it
- * @param lifted the vetoes that the request overrides
+ * @param overridden the vetoes that the request overrides
  * @param votes each instance's diagnosis
  * @param obstacles the blockers, each with its override and risk or its remedy
  * @param expectedOutageMs the predicted write outage of a switchover; otherwise null
@@ -65,7 +65,7 @@ public record DecisionItem(
   }
 
   /** One instance's diagnosis. */
-  public record VoteItem(@JsonProperty("observer") String observer, Diagnosis.Kind diagnosis) {}
+  public record VoteItem(@JsonProperty("observer") String instance, Diagnosis.Kind diagnosis) {}
 
   public static DecisionItem of(Decision decision) {
     DataLoss loss = decision.loss();
@@ -81,7 +81,7 @@ public record DecisionItem(
         decision.vetoes(),
         decision.overridden(),
         decision.votes().stream()
-            .map(vote -> new VoteItem(vote.observer(), vote.diagnosis()))
+            .map(vote -> new VoteItem(vote.instance(), vote.diagnosis()))
             .toList(),
         OperationBlockers.of(decision),
         decision.expectedOutageMs());

@@ -158,9 +158,9 @@ public class ExplainResource {
             .limit(MAX_REGIONS)
             .map(Map.Entry::getKey)
             .map(region -> RegionLoss.of(region, affectedClusters(region)))
-            .filter(loss -> loss.losing() > 0 || !loss.needSomebody().isEmpty())
+            .filter(loss -> loss.losing() > 0 || !loss.needAction().isEmpty())
             .sorted(
-                Comparator.comparingInt((RegionLoss loss) -> -loss.needSomebody().size())
+                Comparator.comparingInt((RegionLoss loss) -> -loss.needAction().size())
                     .thenComparing(RegionLoss::region))
             .toList());
   }

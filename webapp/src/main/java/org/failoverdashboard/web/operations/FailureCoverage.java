@@ -61,7 +61,7 @@ public record FailureCoverage(
                 scope == FailureScope.REGION
                     && verdict.state() == FailoverVerdict.FailoverState.READY)
             .or(() -> findObstacle(prediction, verdict));
-    boolean verified = scope != FailureScope.REGION || components.observersElsewhere() > 0;
+    boolean verified = scope != FailureScope.REGION || components.instancesElsewhere() > 0;
     List<Incident> evidenceIncidents =
         incidents.stream().filter(it -> verified && provesCoverage(it, scope, cluster)).toList();
     Long measuredMs =
@@ -93,8 +93,8 @@ public record FailureCoverage(
   }
 
   private static Optional<String> findLostComponent(RegionComponents components) {
-    if (!components.observers().isEmpty()
-        && components.observersElsewhere() + components.observersUnplaced() == 0) {
+    if (!components.instances().isEmpty()
+        && components.instancesElsewhere() + components.instancesUnplaced() == 0) {
       return Optional.of("every Failover Dashboard instance runs in that region");
     }
     return components.controlDatabase()

@@ -95,10 +95,10 @@ public class LabDrillService {
     if (loss.losing() == 0) {
       return Optional.of("Region " + region + " has no primary to fail.");
     }
-    if (!loss.needSomebody().isEmpty()) {
+    if (!loss.needAction().isEmpty()) {
       return Optional.of(
           "If %s fails, these clusters need an operator: %s. See GET /api/v1/regions/%s/explain."
-              .formatted(region, String.join(", ", loss.needSomebody()), region));
+              .formatted(region, String.join(", ", loss.needAction()), region));
     }
     return predictions.stream()
         .filter(FailoverPrediction::losesPrimary)

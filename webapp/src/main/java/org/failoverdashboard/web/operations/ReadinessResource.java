@@ -51,8 +51,8 @@ public class ReadinessResource {
    * The readiness of one cluster.
    *
    * @param ready whether the verdict is READY; null before the first check
-   * @param needsSomebody whether an operator must act
-   * @param watchedOnly whether the cluster is only monitored
+   * @param needsAction whether an operator must act
+   * @param monitorOnly whether the cluster is only monitored
    * @param findings most severe first
    * @param verdict the overall state, from which the flags are derived
    * @param explanation the predicted decision behind the verdict; null in lists and while there is
@@ -67,8 +67,8 @@ public class ReadinessResource {
   public record ReadinessItem(
       String cluster,
       @Nullable Boolean ready,
-      @JsonProperty("needs_somebody") boolean needsSomebody,
-      @JsonProperty("watched_only") boolean watchedOnly,
+      @JsonProperty("needs_somebody") boolean needsAction,
+      @JsonProperty("watched_only") boolean monitorOnly,
       @Nullable Instant askedAt,
       List<Finding> findings,
       FailoverVerdict verdict,
@@ -91,7 +91,7 @@ public class ReadinessResource {
           cluster.name(),
           assessment.ready(),
           assessment.needsOperator(),
-          readiness != null && readiness.watchedOnly(),
+          readiness != null && readiness.monitorOnly(),
           readiness == null ? null : readiness.askedAt(),
           readiness == null ? List.of() : readiness.findings(),
           assessment.verdict(),
@@ -120,11 +120,11 @@ public class ReadinessResource {
       String sentence,
       int clusters,
       long ready,
-      @JsonProperty("need_somebody") long needSomebody,
+      @JsonProperty("need_somebody") long needAction,
       List<ReadinessItem> items) {
     static FleetReadiness from(List<ReadinessItem> items) {
       long readyCount = items.stream().filter(item -> Boolean.TRUE.equals(item.ready())).count();
-      long attentionCount = items.stream().filter(ReadinessItem::needsSomebody).count();
+      long attentionCount = items.stream().filter(ReadinessItem::needsAction).count();
       String summary =
           "%d of %d clusters are ready for failover; %d need%s attention"
               .formatted(readyCount, items.size(), attentionCount, attentionCount == 1 ? "s" : "");

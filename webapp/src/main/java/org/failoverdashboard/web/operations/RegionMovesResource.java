@@ -232,7 +232,7 @@ public class RegionMovesResource {
   @Operation(summary = "Resume a paused region move")
   @APIResponse(responseCode = "200", description = "The resumed move")
   @APIResponse(responseCode = "409", ref = "Problem")
-  public RegionMoveReport goOn(@PathParam("id") String id) {
+  public RegionMoveReport resume(@PathParam("id") String id) {
     moveService.setPaused(parseMoveId(id), false, caller.actor());
     return requireReport(parseMoveId(id));
   }

@@ -47,7 +47,7 @@ public class ScheduledSwitchoversResource {
    * @param reason required
    * @param override the checks to override, such as {@code unlogged-tables}
    */
-  public record AppointmentForm(
+  public record ScheduledSwitchoverForm(
       @Nullable String target,
       @Nullable String at,
       @Nullable Long windowMinutes,
@@ -70,7 +70,7 @@ public class ScheduledSwitchoversResource {
   @APIResponse(
       responseCode = "200",
       description = "The scheduled switchovers of clusters you can view")
-  public Page appointments() {
+  public Page switchovers() {
     return new Page(
         switchoverScheduler.all().stream()
             .filter(switchover -> caller.visible().sees(switchover.cluster()))
@@ -91,8 +91,8 @@ public class ScheduledSwitchoversResource {
   public Response make(
       @PathParam("name") String name,
       @HeaderParam("Idempotency-Key") @Nullable String key,
-      @Nullable AppointmentForm form) {
-    AppointmentForm scheduleForm = RequestBodies.require(form, "at least at and reason");
+      @Nullable ScheduledSwitchoverForm form) {
+    ScheduledSwitchoverForm scheduleForm = RequestBodies.require(form, "at least at and reason");
     SwitchoverScheduler.Request request =
         new SwitchoverScheduler.Request(
             name,
@@ -132,7 +132,7 @@ public class ScheduledSwitchoversResource {
   @Path("clusters/{name}/scheduled-switchovers/{id}")
   @Operation(summary = "Get a scheduled switchover")
   @APIResponse(responseCode = "200", description = "Its current state")
-  public ScheduledSwitchover appointment(
+  public ScheduledSwitchover switchover(
       @PathParam("name") String name, @PathParam("id") String id) {
     return requireSwitchover(name, PathIds.uuid("id", "a scheduled switchover's", id));
   }
@@ -146,7 +146,7 @@ public class ScheduledSwitchoversResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public ScheduledSwitchover callOff(
       @PathParam("name") String name, @PathParam("id") String id, @Nullable ReasonForm form) {
-    ScheduledSwitchover switchover = appointment(name, id);
+    ScheduledSwitchover switchover = switchover(name, id);
     switchoverScheduler.cancel(switchover.id(), caller.actor(), ReasonForm.given(form));
     return requireSwitchover(name, switchover.id());
   }

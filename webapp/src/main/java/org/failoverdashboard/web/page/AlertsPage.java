@@ -98,7 +98,7 @@ public class AlertsPage {
     if (route.repeatMinutes() != null) {
       parts.add("repeat every %d min".formatted(route.repeatMinutes()));
     }
-    if (route.goOn()) {
+    if (route.continueMatching()) {
       parts.add("continue matching later routes");
     }
     return String.join("; ", parts);
@@ -157,7 +157,7 @@ public class AlertsPage {
           new AlertRoute(
               scope.equals(AlertScope.ALL) ? null : scope,
               submittedRoute.channels(),
-              submittedRoute.goOn(),
+              submittedRoute.continueMatching(),
               submittedRoute.repeatMinutes(),
               submittedRoute.escalateMinutes(),
               submittedRoute.escalateTo());

@@ -113,7 +113,7 @@ public class DecisionReplayResource {
     /** A moment, decided about twice. */
     record Step(
         Instant at,
-        @JsonProperty("observer") String observer,
+        @JsonProperty("observer") String instance,
         String recordedRule,
         Seen seen,
         DecisionItem decided,
@@ -123,7 +123,7 @@ public class DecisionReplayResource {
       static Step of(DecisionReplay.Step step) {
         return new Step(
             step.at(),
-            step.observer(),
+            step.instance(),
             step.recordedRule(),
             Seen.of(step.seen()),
             DecisionItem.of(step.decided()),

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cluster's recorded states over a time range, for playback.
  *
- * @param observer the recording instance; null if there was none
+ * @param instance the recording instance; null if there was none
  * @param complete false if the changes were truncated
  * @param frames each is valid until the next
  * @param numbers the samples of each node
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record PlaybackItem(
     Instant from,
     Instant to,
-    @JsonProperty("observer") @Nullable String observer,
+    @JsonProperty("observer") @Nullable String instance,
     boolean complete,
     List<Frame> frames,
     List<NodeNumbers> numbers) {
@@ -43,7 +43,7 @@ record PlaybackItem(
     return new PlaybackItem(
         playback.from(),
         playback.to(),
-        playback.frames().isEmpty() ? null : playback.frames().getFirst().observer(),
+        playback.frames().isEmpty() ? null : playback.frames().getFirst().instance(),
         playback.complete(),
         playback.frames().stream()
             .map(frame -> new Frame(frame.changedAt(), PastDashboardStateService.status(frame)))

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The REST representation of a chart.
  *
- * @param observer the instance that took the samples; null if the node was never sampled
+ * @param instance the instance that took the samples; null if the node was never sampled
  * @param level the coarsest resolution used: {@code raw}, {@code minute} or {@code hour}
  * @param stepMs the interval that one point covers
  */
 public record ChartItem(
     String cluster,
     String node,
-    @JsonProperty("observer") @Nullable String observer,
+    @JsonProperty("observer") @Nullable String instance,
     String level,
     Instant from,
     Instant to,
@@ -27,7 +27,7 @@ public record ChartItem(
     return new ChartItem(
         cluster,
         node,
-        chart.observer(),
+        chart.instance(),
         chart.level().name().toLowerCase(Locale.ROOT),
         chart.from(),
         chart.to(),

@@ -47,7 +47,7 @@ public class ChartsResource {
       @PathParam("node") String node,
       @Parameter(description = "The instance that took the samples. Default: this instance")
           @QueryParam("observer")
-          @Nullable String observer,
+          @Nullable String instance,
       @Parameter(description = "Include the lag by stage at each point's highest lag")
           @QueryParam("stages")
           @DefaultValue("false")
@@ -57,7 +57,7 @@ public class ChartsResource {
     RangeQuery.Range timeRange = range.parse(time.now());
     Chart chart =
         chartService.chart(
-            id, observer, timeRange.from(), timeRange.to(), timeRange.points(), stages);
+            id, instance, timeRange.from(), timeRange.to(), timeRange.points(), stages);
     return ChartItem.of(cluster, node, chart);
   }
 

@@ -6,8 +6,8 @@ import org.eclipse.microprofile.openapi.models.media.Schema;
 
 /**
  * Adds the texts of {@code schema-descriptions.properties} to the OpenAPI schemas. Annotations
- * would make the domain modules depend on OpenAPI, and cannot tell the uses of a generic type
- * apart.
+ * would make the domain modules depend on OpenAPI, and cannot distinguish the uses of a generic
+ * type.
  */
 record SchemaDescriptions(Properties texts) {
 

@@ -5,8 +5,7 @@ import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.text.UnicodeText;
 
 /**
- * Reads a document as editors and spreadsheets save them: UTF-8 or UTF-16, with a byte-order mark
- * or without. Invalid bytes become U+FFFD. They are harmless in a comment, but a reader must reject
+ * Decodes an uploaded document. Invalid bytes are harmless in a comment, but a reader must reject
  * them in a value, because a guess could change a password.
  */
 public final class DocumentDecoder {

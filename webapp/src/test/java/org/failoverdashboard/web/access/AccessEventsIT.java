@@ -10,7 +10,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nobody gets a right without a trace, whatever is killed between the right and its event. */
+/**
+ * Tests that no privilege is granted without an event, even if the session is killed between the
+ * two writes.
+ */
 @Tag("access")
 final class AccessEventsIT {
   private static final String KILL_TRIGGER_SQL =

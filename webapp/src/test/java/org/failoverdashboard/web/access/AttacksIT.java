@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What people try who mean no good, at the running program: no way in, and never a 5xx. */
+/** Tests attacks on the running application. None may gain access or cause a 5xx response. */
 @Tag("access")
 final class AttacksIT {
   private static final int SERVER_ERROR = 500;

@@ -13,7 +13,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Somebody with cookies, as a browser keeps them, but without a browser. */
+/** An HTTP client that keeps cookies as a browser does. */
 public final class Browser {
   static final String ACCESS_COOKIE = "failover_token";
   static final String REFRESH_COOKIE = "failover_refresh";
@@ -95,7 +95,7 @@ public final class Browser {
     }
   }
 
-  /** Somebody else who has that cookie and nothing more. */
+  /** Returns another client that has only this cookie. */
   Browser withStolenCookie(String name) {
     Browser thief = new Browser(baseUri);
     HttpCookie stolenCookie = new HttpCookie(name, cookie(name));

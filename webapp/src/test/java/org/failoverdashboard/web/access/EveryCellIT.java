@@ -86,8 +86,8 @@ final class EveryCellIT {
   }
 
   /**
-   * Each form as somebody sends it who has the page from an administrator, where it does not show
-   * them the button. An action without a row is a failure here, whoever sends it.
+   * Submits each form from a copy of an administrator's page, as roles that are not shown the
+   * button. An action without a row in the permission table fails the test for every role.
    */
   @Test
   void formsRejectRolesWithoutPermission() throws Exception {
@@ -190,7 +190,7 @@ final class EveryCellIT {
     assertThat(status(operator, "GET", "/circuit-breaker")).isEqualTo(FORBIDDEN);
     assertThat(status(operator, "PUT", "/clusters/orders/policy")).isEqualTo(FORBIDDEN);
     assertThat(status(operator, "POST", "/clusters/orders%2Fx/pause")).isNotEqualTo(200);
-    // Whoever declares a server says where secrets are sent.
+    // A user who adds a node controls where secrets are sent.
     Visitor admin = staff.createUser("cell.orders.admin", "admin:orders");
     assertThat(status(admin, "PUT", "/clusters/orders/policy")).isNotEqualTo(FORBIDDEN);
     assertThat(status(admin, "POST", "/clusters/orders/nodes")).isEqualTo(FORBIDDEN);

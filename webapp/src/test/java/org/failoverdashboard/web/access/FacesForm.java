@@ -12,11 +12,10 @@ import org.jsoup.Jsoup;
 import org.jsoup.nodes.FormElement;
 
 /**
- * The form of a page as a browser would send it, without a browser: whoever forges one is not kept
- * to what the page shows them.
+ * A page's form as a browser would submit it. A forged form is not limited to what the page shows.
  *
- * @param path where it is sent to
- * @param fields what stands in it, and what Faces hid there
+ * @param path the path to submit it to
+ * @param fields its fields, including the hidden fields of Faces
  */
 record FacesForm(String path, Map<String, String> fields) {
   static final String NONCE_FIELD = "primefaces.nonce";

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A primary of an asynchronous cluster is really dead, nothing replaces it by itself, and whoever
- * orders a failover waits for a second person.
+ * Tests that a failover request waits for a second user's approval. The primary of an asynchronous
+ * cluster is killed and is not replaced automatically.
  */
 @Tag("access")
 final class FourEyesIT {

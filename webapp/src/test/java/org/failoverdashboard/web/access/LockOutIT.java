@@ -13,7 +13,7 @@ import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whoever guesses passwords of the running program. */
+/** Tests password guessing against the running application. */
 @Tag("access")
 final class LockOutIT {
   private static final int GUESSES = 12;
@@ -78,7 +78,7 @@ final class LockOutIT {
             "\"address\":\"127.0.0.1\"");
   }
 
-  /** What is told of wrong passwords of that name; waits until there is something. */
+  /** Waits for a wrong-password event for this user and returns it. */
   private String awaitWrongPasswordEvents(String name) throws IOException {
     return RunningSystem.get()
         .await(

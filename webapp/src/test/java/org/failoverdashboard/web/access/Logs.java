@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Everything that a program wrote for people to read, and its journal. */
+/** The logs and the journal of an instance. */
 record Logs(Path directory) {
   private static final List<String> LOG_DIRECTORIES = List.of("/logs/", "/journal/", "/ffdc/");
 
@@ -23,7 +23,7 @@ record Logs(Path directory) {
     return files().stream().flatMap(file -> findSecretsIn(file, secrets)).toList();
   }
 
-  /** Where something stands that looks like a token or key of ours, whoever was given it. */
+  /** Returns the files that contain anything that looks like an access token or an API key. */
   List<Path> findFilesWithTokens() {
     return files().stream().filter(file -> TOKEN_PATTERN.matcher(readText(file)).find()).toList();
   }

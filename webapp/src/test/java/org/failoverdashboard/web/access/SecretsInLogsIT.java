@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whoever reads the logs, or the journal of events, learns no secret: neither those of the program
- * nor those that people and programs send it, right or wrong. It comes after all other tests, whose
- * logs are looked at as well.
+ * Tests that the logs and the event journal contain no secrets. This covers the application's own
+ * secrets and those that users and clients send, valid or not. It runs after all other tests and
+ * checks their logs too.
  */
 @Order(Integer.MAX_VALUE)
 @Tag("access")

@@ -159,7 +159,7 @@ final class SessionsIT {
     assertThat(control.number("select count(*) from signing_key")).isPositive();
   }
 
-  /** As if it had been a minute ago that the tokens of this person were used. */
+  /** Moves the last use of this user's tokens one minute into the past. */
   private void backdateTokenUse() {
     Programs.controlDatabase(dashboardServer)
         .update(

@@ -120,7 +120,7 @@ final class SlowSendersIT {
     }
   }
 
-  /** Some are told that there are too many of them. */
+  /** The server may have closed the connection because there are too many. */
   private static void sendOneByte(SocketChannel channel) {
     try {
       channel.write(ByteBuffer.wrap(new byte[] {'a'}));
@@ -140,7 +140,7 @@ final class SlowSendersIT {
     }
   }
 
-  /** What it is told before that does not matter. */
+  /** Ignores any response that arrives before the connection is closed. */
   private static boolean isDisconnected(SocketChannel channel) {
     ByteBuffer buffer = ByteBuffer.allocate(4_096);
     try {

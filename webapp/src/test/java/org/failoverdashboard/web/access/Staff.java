@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.fixtures.Eventually;
 
-/** Makes people at the running program, as its administrator does. */
+/** Creates users in the running application as its administrator. */
 public final class Staff {
   static final String TEMPORARY_PASSWORD = "given by somebody else 1";
   static final String PASSWORD = "chosen by myself 2 alone";
@@ -72,7 +72,7 @@ public final class Staff {
     return Visitor.withPassword(name, TEMPORARY_PASSWORD, baseUri);
   }
 
-  /** Somebody who has changed it. */
+  /** Creates a user who has already changed the temporary password. */
   Visitor createUser(String name, String... grants) throws IOException, InterruptedException {
     Visitor newUser = createWithTemporaryPassword(name, grants);
     var response =

@@ -17,9 +17,9 @@ import org.failoverdashboard.web.Programs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody who asks the running program from outside.
+ * An external HTTP client of the running application.
  *
- * @param authorization the header; null for whoever says nothing of who they are
+ * @param authorization the header; null for an anonymous client
  */
 public record Visitor(String name, URI base, @Nullable String authorization) {
   private static final HttpClient HTTP = HttpClient.newHttpClient();

@@ -12,7 +12,10 @@ import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nobody has anything to say by the WebSocket: whoever does is cut off before it costs memory. */
+/**
+ * Clients have no reason to send WebSocket messages. One that does is disconnected before it
+ * consumes memory.
+ */
 @Tag("access")
 final class WebSocketAttacksIT {
   private static final int UNFINISHED_TEXT = 0x01;

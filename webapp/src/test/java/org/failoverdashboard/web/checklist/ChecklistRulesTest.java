@@ -67,7 +67,7 @@ class ChecklistRulesTest {
         .toList();
   }
 
-  private static ClusterFacts cluster(boolean automatic, int observers) {
+  private static ClusterFacts cluster(boolean automatic, int instances) {
     FailureCoverage host =
         new FailureCoverage(
             FailureScope.HOST,
@@ -95,6 +95,6 @@ class ChecklistRulesTest {
             null,
             List.of(),
             null);
-    return new ClusterFacts(readiness, observers, true, null, true, NOW);
+    return new ClusterFacts(readiness, instances, true, null, true, NOW);
   }
 }

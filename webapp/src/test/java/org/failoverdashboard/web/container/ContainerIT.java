@@ -200,12 +200,14 @@ class ContainerIT {
     int appliedCount = new RandomEdits(editor, seed).applyEdits(EDIT_COUNT);
 
     InventoryVerification verification = StandaloneHistory.verifyInventory(unsharedDataSource);
-    assertThat(verification.told()).as("-Dhistory.seed=" + seed).isEqualTo(verification.stored());
+    assertThat(verification.replayed())
+        .as("-Dhistory.seed=" + seed)
+        .isEqualTo(verification.stored());
     assertThat(appliedCount)
         .as("edits that were done, of seed " + seed)
         .isGreaterThan(EDIT_COUNT / 4);
     editor.edit(clearInventory, WRITE_OPTIONS, EDITOR);
-    assertThat(StandaloneHistory.verifyInventory(unsharedDataSource).told()).isEqualTo("{}");
+    assertThat(StandaloneHistory.verifyInventory(unsharedDataSource).replayed()).isEqualTo("{}");
     Eventually.holds(
         "nothing to watch", () -> monitoring.all().isEmpty() && live.clusters().isEmpty());
   }

@@ -18,7 +18,7 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
-/** Whatever people may want changed in a small inventory, sensible or not. */
+/** Generates random edits of a small inventory, both valid and invalid. */
 final class RandomEdits {
   private static final InventoryEditor.Options WRITE_OPTIONS = InventoryEditor.Options.WRITE;
   private static final int EDIT_KINDS = 15;
@@ -31,7 +31,7 @@ final class RandomEdits {
     this.random = new SplittableRandom(seed);
   }
 
-  /** Makes so many, each by somebody else; returns how many were not refused. */
+  /** Applies this many edits, each as a different user, and returns how many were accepted. */
   int applyEdits(int count) {
     return (int)
         IntStream.range(0, count)

@@ -16,8 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The control database goes away for all observers, in every way, and the primary dies meanwhile:
- * nothing is done, everything is shown, and the failover follows by itself.
+ * The control database fails for all instances in various ways, and the primary dies during the
+ * outage. The instances show the failure but change nothing. The failover runs automatically once
+ * the control database returns.
  */
 @Tag("control-plane")
 @Tag("fault")
@@ -85,7 +86,7 @@ final class ControlDatabaseLostIT extends FleetTestBase {
     }
   }
 
-  /** No standby was touched, and every observer goes on showing the dead primary. */
+  /** Asserts that no standby was changed and that every instance keeps showing the dead primary. */
   private void assertNoFailover(
       String condition, LabNode oldPrimary, Map<String, String> upstreams) {
     for (FleetInstance instance : fleet.instances()) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The control database is failed over by turning its name to a promoted copy, and nobody stops the
- * old server, which goes on taking writes.
+ * The control database fails over by pointing its host name to a promoted copy. The former server
+ * keeps running and accepting writes.
  */
 @Tag("control-plane")
 @Tag("fault")

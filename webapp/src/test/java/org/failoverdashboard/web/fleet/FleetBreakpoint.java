@@ -21,7 +21,7 @@ final class FleetBreakpoint implements AutoCloseable {
     this.table = table;
   }
 
-  /** Before the intent of a step is recorded by that observer. */
+  /** Breaks before that instance records the intent of a step. */
   static FleetBreakpoint beforeStep(
       FleetControlDatabase database, String step, String instanceName) {
     String condition = "new.step = '%s' and new.observer = '%s'".formatted(step, instanceName);
@@ -56,7 +56,7 @@ final class FleetBreakpoint implements AutoCloseable {
     }
   }
 
-  /** Whether somebody waits. */
+  /** Whether a session is waiting at the breakpoint. */
   boolean isHit() {
     return !database
         .queryColumn(
@@ -66,7 +66,7 @@ final class FleetBreakpoint implements AutoCloseable {
         .isEmpty();
   }
 
-  /** The waiting record is never made, as if the observer had died just before it. */
+  /** Discards the waiting record, as if the instance had crashed just before writing it. */
   void abortWaiter() {
     database.queryColumn(
         "select pg_terminate_backend(pid) from pg_locks where locktype = 'advisory' and objid = "

@@ -58,7 +58,7 @@ final class FleetControlDatabase implements AutoCloseable {
         .getFirst();
   }
 
-  /** The nodes that any observer ever intended to promote in the newest failover. */
+  /** Returns the nodes that any instance intended to promote in the latest failover. */
   List<String> latestPromotionTargets(String cluster) {
     return queryColumn(
         """

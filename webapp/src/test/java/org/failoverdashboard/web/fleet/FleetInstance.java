@@ -31,10 +31,7 @@ final class FleetInstance implements AutoCloseable {
   private final int agentPort = PortAllocator.shared().next();
   private final int debugPort = PortAllocator.shared().next();
 
-  /**
-   * @param directory of the fleet; the observer's own is below it
-   * @param sharedEnvironment the part of the environment that is the same for every observer
-   */
+  /** Starts the instance without waiting for it. */
   FleetInstance(
       String name, FleetNetwork network, Path build, Path keyStore, Deployment deployment) {
     this.name = name;
@@ -90,7 +87,7 @@ final class FleetInstance implements AutoCloseable {
     return client;
   }
 
-  /** Opens an address of it as somebody who has to sign in first. */
+  /** Opens a path on this instance and signs in as the administrator. */
   Page openPage(Chromium chromium, String path) {
     Page page = chromium.newPage(liberty.uri().toString(), BrowserProfile.LIGHT);
     page.navigate(path);
@@ -106,7 +103,7 @@ final class FleetInstance implements AutoCloseable {
     return new PushRecorder(liberty.uri(), Deployment.PASSWORD);
   }
 
-  /** The entry of the observer of that name among those that this one shows; missing if none. */
+  /** Returns this instance's entry for the named instance, or a missing node if there is none. */
   JsonNode instanceEntry(String instanceName) {
     for (JsonNode entry : get("/api/v1/instances")) {
       if (entry.path("name").asText().equals(instanceName)) {
@@ -116,12 +113,12 @@ final class FleetInstance implements AutoCloseable {
     return MissingNode.getInstance();
   }
 
-  /** From now on that is wrong with this observer's way to the node, and with no other's. */
+  /** Injects the fault into this instance's link to the node. Other instances are not affected. */
   void injectFault(LabNode node, LinkFault fault) {
     network.proxyTo(node).fault(fault);
   }
 
-  /** What this observer shows of the cluster; a missing node when it does not answer. */
+  /** Returns the cluster's status on this instance, or a missing node if it does not respond. */
   JsonNode status(String cluster) {
     return get("/api/v1/clusters/" + cluster + "/status");
   }

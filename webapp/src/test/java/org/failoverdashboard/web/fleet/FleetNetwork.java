@@ -29,7 +29,7 @@ final class FleetNetwork implements AutoCloseable {
   private final FaultProxy unresponsiveProxy;
 
   /**
-   * @param number of the observer; names its loopback address
+   * @param number the instance's number, which determines its loopback address
    */
   FleetNetwork(int number, LabCluster cluster, HostPort database, HostPort redis, Time time) {
     this.address = "127.0." + number + ".1";
@@ -44,12 +44,12 @@ final class FleetNetwork implements AutoCloseable {
     }
   }
 
-  /** The name under which every observer knows the node's host. */
+  /** Returns the host name that every instance uses for the node. */
   static String hostOf(String node) {
     return node + ".lab";
   }
 
-  /** Writes the file by which the observer's JVM resolves names. */
+  /** Writes the hosts file with which the instance's JVM resolves names. */
   void writeHosts(Path file) {
     List<String> lines = new ArrayList<>();
     lines.add("127.0.0.1 localhost");

@@ -58,8 +58,8 @@ final class InstanceFleet implements AutoCloseable {
   private int nextNetwork = FIRST_NETWORK;
 
   /**
-   * @param buildDirectory what its observers run, as {@link Programs#REPOSITORY} has it, or a
-   *     release
+   * @param buildDirectory the build that the instances run: one laid out like {@link
+   *     Programs#REPOSITORY}, or a release
    */
   InstanceFleet(Path buildDirectory) {
     LabSpec spec =
@@ -105,7 +105,7 @@ final class InstanceFleet implements AutoCloseable {
     new InlineRedisClient(redis.port(), Deployment.PASSWORD).run("FLUSHALL");
   }
 
-  /** How many views of a cluster by an observer Redis holds. */
+  /** Counts the views in Redis. There is one per cluster and instance. */
   long countRedisViews() {
     return new InlineRedisClient(redis.port(), Deployment.PASSWORD).countViews();
   }
@@ -119,7 +119,7 @@ final class InstanceFleet implements AutoCloseable {
     return instances.stream().filter(instance -> !List.of(excluded).contains(instance)).toList();
   }
 
-  /** Starts one more, with a network of its own; nobody else is told. It comes up by itself. */
+  /** Starts another instance with its own network, without reconfiguring the others. */
   FleetInstance add(String name) {
     return add(name, Programs.REPOSITORY);
   }
@@ -144,7 +144,7 @@ final class InstanceFleet implements AutoCloseable {
     instance.close();
   }
 
-  /** The observer that leads; waits until one does. */
+  /** Waits for a leader instance and returns it. */
   FleetInstance awaitLeader() {
     return Eventually.value("a leader", Eventually.TIMEOUT, this::currentLeader);
   }
@@ -155,7 +155,10 @@ final class InstanceFleet implements AutoCloseable {
         .flatMap(name -> instances.stream().filter(it -> it.name().equals(name)).findFirst());
   }
 
-  /** Waits until every observer runs, sees a healthy cluster, and one of them leads. */
+  /**
+   * Waits until every instance is running and sees a healthy cluster, and one of them is the
+   * leader.
+   */
   void awaitHealthy() {
     instances.stream()
         .filter(instance -> !instance.liberty().isRunning())
@@ -202,7 +205,7 @@ final class InstanceFleet implements AutoCloseable {
         () -> writer.latest().filter(it -> it.node().equals(node.name())).isPresent());
   }
 
-  /** Waits until every observer that runs shows that node as the primary. */
+  /** Waits until every running instance shows that node as the primary. */
   void awaitPrimaryOnAllInstances(LabNode primary) {
     instances.stream()
         .filter(it -> it.liberty().isRunning())
@@ -224,7 +227,9 @@ final class InstanceFleet implements AutoCloseable {
     awaitHealthy();
   }
 
-  /** The lab's own, with hosts by names that each observer resolves in its own way. */
+  /**
+   * Returns the lab's inventory with host names, which each instance resolves to its own proxies.
+   */
   private String inventory() {
     ObjectMapper yaml = new YAMLMapper();
     try {

@@ -11,7 +11,7 @@ import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The leader's process is killed in the middle of a failover; another observer finishes it. */
+/** The leader's process is killed during a failover, and another instance finishes it. */
 @Tag("instances")
 @Tag("fault")
 final class LeaderDiesIT extends FleetTestBase {

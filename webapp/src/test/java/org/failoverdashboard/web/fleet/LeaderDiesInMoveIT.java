@@ -16,11 +16,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Somebody watches a region being emptied, and the leader's process is killed meanwhile. */
+/** The leader's process is killed while a user watches an evacuation in the browser. */
 @Tag("instances")
 @Tag("fault")
 final class LeaderDiesInMoveIT extends FleetTestBase {
-  /** Until a killed observer runs again, or an old primary was copied, on a busy machine. */
+  /**
+   * Long enough for a killed instance to restart or a former primary to be rebuilt on a busy
+   * machine.
+   */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final Chromium chromium = new Chromium();

@@ -69,7 +69,7 @@ final class LeaderFreezesIT extends FleetTestBase {
     }
   }
 
-  /** Everything that an observer records of failovers. */
+  /** Returns all failover records in the control database. */
   private List<String> failoverRecords() {
     return fleet
         .database()

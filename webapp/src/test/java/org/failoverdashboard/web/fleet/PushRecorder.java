@@ -41,7 +41,7 @@ public final class PushRecorder implements WebSocket.Listener, AutoCloseable {
         .toList();
   }
 
-  /** Whether some message says that the observer makes that of a cluster. */
+  /** Whether a message reports this diagnosis from that instance. */
   boolean hasDiagnosisFrom(String instanceName, String diagnosis) {
     return messagesOfType("sees").stream()
         .filter(it -> it.path("observer").asText().equals(instanceName))

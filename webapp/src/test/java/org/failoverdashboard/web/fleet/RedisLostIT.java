@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Redis goes away for all observers: what is decided and pushed goes on without it. */
+/** Redis becomes unavailable to all instances. Decisions and pushes continue without it. */
 @Tag("control-plane")
 @Tag("fault")
 final class RedisLostIT extends FleetTestBase {
@@ -79,7 +79,7 @@ final class RedisLostIT extends FleetTestBase {
         .anyMatch(it -> it.path("cluster").path("primary").asText().equals(primary.name()));
   }
 
-  /** Waits until every observer hears from every other again. */
+  /** Waits until every instance receives the views of all others again. */
   private void awaitSharing() {
     for (FleetInstance instance : fleet.instances()) {
       for (FleetInstance other : fleet.instances()) {

@@ -14,10 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Observers are upgraded one after the other, as {@code docs/operations/backup-and-upgrade.md}
- * says.
- */
+/** Upgrades instances one at a time, as {@code docs/operations/backup-and-upgrade.md} describes. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("upgrade")
 @Tag("fault")

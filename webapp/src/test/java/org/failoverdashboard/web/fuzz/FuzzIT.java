@@ -36,7 +36,10 @@ final class FuzzIT {
   private static final int SERVER_ERROR = 500;
   private static final int UNAVAILABLE = 503;
 
-  /** It is there all the time: what it will not store is a mistake of whoever sent it. */
+  /**
+   * The control database is always available here, so a value that it rejects must be reported as a
+   * client error.
+   */
   private static final String DATABASE_UNAVAILABLE =
       "urn:failover:problem:control-database-unavailable";
 

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.lab.DashboardClient;
 
-/** Gives chance something of its own to change, and takes away what it made of it. */
+/** Creates objects for the fuzzer to change, and removes what the fuzzer leaves behind. */
 final class FuzzedInstallation {
   private static final String INVENTORY_JSON =
       """

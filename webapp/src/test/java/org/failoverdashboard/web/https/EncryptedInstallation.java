@@ -59,7 +59,7 @@ final class EncryptedInstallation implements AutoCloseable {
     return deployment.directory().resolve(name);
   }
 
-  /** Puts another certificate where the program was told to find one. */
+  /** Replaces the certificate at the configured path. */
   void installCertificate(ServerCertificate certificate) throws IOException {
     Files.copy(certificate.key(), file("shown.key"), StandardCopyOption.REPLACE_EXISTING);
     Files.copy(certificate.certificates(), file("shown.pem"), StandardCopyOption.REPLACE_EXISTING);

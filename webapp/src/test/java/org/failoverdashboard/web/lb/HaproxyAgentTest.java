@@ -41,7 +41,10 @@ class HaproxyAgentTest {
     assertThat(queryAgent(cluster, "2/replica?max_lag=10s")).contains("up");
   }
 
-  /** It was switched away from, and HAProxy knows the nodes of both clusters. */
+  /**
+   * This cluster became a standby cluster in a switchover, and HAProxy lists the nodes of both
+   * clusters.
+   */
   @Test
   void aStandbyOfAClusterThatFollowsAnotherOneIsDown() {
     ClusterView clusterView = ordersCluster(3, standby(1, NodeState.STREAMING));
@@ -80,7 +83,10 @@ class HaproxyAgentTest {
     assertThat(queryAgent(cluster, "1/primary")).contains("down");
   }
 
-  /** Somebody promoted the other one while the program was lost with the primary's region. */
+  /**
+   * An operator promoted the other node while Failover Dashboard was down together with the
+   * primary's region.
+   */
   @Test
   void agentDoesNotReplyWhenTwoPrimariesAreAmbiguous() {
     ClusterView before = ordersCluster(3, primary(), promotedNode(NodeState.STRAY));
@@ -118,7 +124,7 @@ class HaproxyAgentTest {
     assertThat(queryAgent(ordersCluster(3, primary(), standby(2, state)), "2/replica")).isEmpty();
   }
 
-  /** Nobody knows how far it lags before the primary was seen, as after a start. */
+  /** The lag is unknown until the primary has been probed, for example after a start. */
   @Test
   void agentDoesNotReplyToLagCheckWhenLagIsUnknown() {
     var standbyView = Clusters.node(2, "standby", NodeState.STREAMING, 1_000, null, null);

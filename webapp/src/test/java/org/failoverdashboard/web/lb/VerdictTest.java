@@ -37,7 +37,7 @@ class VerdictTest {
         .containsExactly("orders-1");
   }
 
-  /** While the cluster is paused, or the control database is away. */
+  /** This happens while the cluster is paused or the control database is unavailable. */
   @Test
   void successorOfPublishedPrimaryGetsWrites() {
     NodeView successor = Clusters.node(2, "primary", NodeState.PRIMARY, 1_000, null, null);
@@ -61,7 +61,7 @@ class VerdictTest {
     assertThat(isUsable(ordersCluster(3, primary), primary, TrafficType.PRIMARY)).isFalse();
   }
 
-  /** Nobody else takes them. */
+  /** No other node can accept the writes. */
   @Test
   void primaryInMaintenanceStillGetsWrites() {
     NodeView primary = Clusters.node(1, "primary", NodeState.MAINTENANCE, 1_000, null, null);

@@ -36,13 +36,13 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
 
 /**
- * A real LDAP server with the people of a company, in this JVM: {@code ldap://} with StartTLS, and
- * {@code ldaps://} where it has a certificate.
+ * An in-process LDAP server with a company's users. It serves {@code ldap://} with StartTLS, and
+ * {@code ldaps://} if it has a certificate.
  */
 public final class CompanyDirectory implements AutoCloseable {
   public static final String PASSWORD = "directory secret 1";
 
-  /** The company of docs/operations/authentication.md, which has nobody yet. */
+  /** The base DN used in docs/operations/authentication.md. It starts without users. */
   static final String DOCUMENTED_BASE_DN = "dc=example,dc=com";
 
   private static final HostPort UNREACHABLE = new HostPort("localhost", 1);
@@ -175,7 +175,7 @@ public final class CompanyDirectory implements AutoCloseable {
       requests.add("SEARCH");
     }
 
-    /** Active Directory tells of groups in groups only whoever asks for the very entry. */
+    /** Active Directory returns nested group memberships only in a base-scope search. */
     @Override
     public void processSearchEntry(InMemoryInterceptedSearchEntry searchEntry) {
       if (!searchEntry.getRequest().getScope().equals(SearchScope.BASE)) {
@@ -193,7 +193,7 @@ public final class CompanyDirectory implements AutoCloseable {
     return requests;
   }
 
-  /** Answers so to whoever shows the right password of that entry. */
+  /** Returns this result for a bind with the entry's correct password. */
   void refuseBind(String dn, ResultCode code, String reason, Control... controls) {
     habits.refusals.put(dn, new LDAPResult(0, code, reason, null, new String[0], controls));
   }
@@ -248,7 +248,7 @@ public final class CompanyDirectory implements AutoCloseable {
         Optional.empty());
   }
 
-  /** Puts somebody into another group, and out of all others. */
+  /** Makes this group the user's only group. */
   void moveToGroup(String uid, String group) {
     try {
       server.modify(
@@ -261,7 +261,7 @@ public final class CompanyDirectory implements AutoCloseable {
     }
   }
 
-  /** Nobody is answered until it is {@link #resumeListening}. */
+  /** Refuses connections until {@link #resumeListening}. */
   void stopListening() {
     server.shutDown(true);
   }

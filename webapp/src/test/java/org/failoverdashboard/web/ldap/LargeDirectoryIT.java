@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A company of 5,000 people in 1,500 groups of a real OpenLDAP: people are in teams, teams in
- * departments, and departments in divisions, which alone have rights. The program is set up as
- * docs/operations/authentication.md shows it.
+ * Tests a real OpenLDAP with 5,000 users in 1,500 groups. Users belong to teams, teams to
+ * departments, and departments to divisions. Only divisions have privileges. The configuration
+ * follows docs/operations/authentication.md.
  */
 @Tag("identity")
 final class LargeDirectoryIT {

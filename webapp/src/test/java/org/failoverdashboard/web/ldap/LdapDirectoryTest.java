@@ -57,7 +57,7 @@ final class LdapDirectoryTest {
     assertThat(ldapUser.groups()).contains("cn=ldap-dba,ou=groups,dc=company", "ldap-dba");
   }
 
-  /** The person's identifier in Active Directory, and that of the domain's users, number 513. */
+  /** Uses the user's Active Directory identifier and that of the Domain Users group, 513. */
   @Test
   void activeDirectorysIdentifierAndPrimaryGroupAreRead() throws Exception {
     company.add(
@@ -137,7 +137,7 @@ final class LdapDirectoryTest {
         .hasValueSatisfying(ldapUser -> assertThat(ldapUser.subject()).isEqualTo(expected));
   }
 
-  /** Where people's entries name no group, or groups are in groups. */
+  /** This is needed if user entries list no groups, or if groups are nested. */
   @Test
   void findsGroupsByTheirMemberAttribute() throws Exception {
     addGroup("posix", "memberUid: lena");
@@ -155,7 +155,7 @@ final class LdapDirectoryTest {
         .doesNotContain("others");
   }
 
-  /** Groups of POSIX accounts, where the case of names counts, and one's own is told by number. */
+  /** POSIX member names are case-sensitive, and the primary group is identified by its number. */
   @Test
   void groupsOfPosixAccountsAreFound() throws Exception {
     company.add(
@@ -216,7 +216,7 @@ final class LdapDirectoryTest {
     }
   }
 
-  /** People may read less than whoever looks them up. */
+  /** Users may have less read access than the lookup account. */
   @Test
   void groupsAreSearchedAsTheLookupUser() throws Exception {
     company.drainRequests();
@@ -299,7 +299,7 @@ final class LdapDirectoryTest {
     throw new AssertionError("Ten connections were taken");
   }
 
-  /** It lets itself be called, and then cannot tell of people. */
+  /** The server accepts connections but cannot look up users. */
   @Test
   void failedServerIsTriedLastInLaterSignIns() throws Exception {
     try (CompanyDirectory failingServer = CompanyDirectory.start()) {

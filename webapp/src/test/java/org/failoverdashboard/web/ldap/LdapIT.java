@@ -80,7 +80,7 @@ final class LdapIT {
       value = {
         "lena|wrong",
         "nobody|" + CORRECT_PASSWORD,
-        "lena|\"\"", // a directory takes it for a sign-in as nobody
+        "lena|\"\"", // LDAP treats an empty password as an anonymous bind
         "*|" + CORRECT_PASSWORD,
         "le*|" + CORRECT_PASSWORD,
         "lena)(uid=*|" + CORRECT_PASSWORD,
@@ -148,7 +148,9 @@ final class LdapIT {
     assertThat(signIn("moved", CORRECT_PASSWORD).get(ME_PATH).statusCode()).isEqualTo(200);
   }
 
-  /** As releases kept people of Active Directory that did not read its identifier. */
+  /**
+   * Earlier releases did not read Active Directory's identifier and stored its users in this form.
+   */
   @Test
   void userKeepsAccountWhenLdapServerAddressChanges() throws Exception {
     signIn("moving", CORRECT_PASSWORD);
@@ -165,7 +167,7 @@ final class LdapIT {
     }
   }
 
-  /** As releases kept people of eDirectory, whose identifier is binary. */
+  /** Earlier releases stored eDirectory's binary identifier in this corrupted form. */
   @Test
   void userKeepsAccountWhenStoredLdapIdIsCorrupted() throws Exception {
     byte[] id = HexFormat.of().parseHex("e5f0c1aa41db4a4fa1b2e5f0c1aa41db");
@@ -268,7 +270,10 @@ final class LdapIT {
         "namesake", "Another account from this identity provider already has this name");
   }
 
-  /** As releases left people that took another address for another directory. */
+  /**
+   * Earlier releases treated a new server address as a new directory and created duplicate
+   * accounts.
+   */
   @Test
   void duplicateAccountsAreDisabledAndRevokedTogether() throws Exception {
     signIn("twice", CORRECT_PASSWORD);

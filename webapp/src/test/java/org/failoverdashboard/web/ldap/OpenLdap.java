@@ -20,8 +20,8 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.ProcessUser;
 
 /**
- * A real OpenLDAP with the indices and rights that Debian's package gives a new one, filled from a
- * file. It answers by TLS alone.
+ * A real OpenLDAP with the default indexes and access rules of Debian's package, loaded from a
+ * file. It accepts only TLS.
  */
 final class OpenLdap implements AutoCloseable {
   private static final String SLAPD = "/usr/sbin/slapd";

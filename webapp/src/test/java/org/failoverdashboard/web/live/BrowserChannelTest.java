@@ -14,9 +14,10 @@ import org.junit.jupiter.api.Test;
 
 class BrowserChannelTest {
   private final FakeWire slowWire = FakeWire.slow();
-  private final Told told = new Told();
+  private final RecordingListener listener = new RecordingListener();
   private final BrowserChannel channel =
-      new BrowserChannel(slowWire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 3), told);
+      new BrowserChannel(
+          slowWire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 3), listener);
 
   @Test
   void slowBrowserGetsNewestClusterStatesInOneFrame() {
@@ -29,7 +30,7 @@ class BrowserChannelTest {
     slowWire.catchUp();
 
     assertThat(slowWire.sentMessages).containsExactly("on its way 0", "[catalog 3,orders 4]");
-    assertThat(told.frames).hasSize(2);
+    assertThat(listener.frames).hasSize(2);
   }
 
   @Test
@@ -54,7 +55,7 @@ class BrowserChannelTest {
     slowWire.runQueuedSend();
 
     assertThat(slowWire.sentMessages).containsExactly("[orders 1,catalog 2]");
-    assertThat(told.frames).hasSize(1);
+    assertThat(listener.frames).hasSize(1);
   }
 
   @Test
@@ -99,12 +100,12 @@ class BrowserChannelTest {
     offer("c", 4);
     offer("d", 5);
     offer("e", 6);
-    assertThat(told.resumeCount).isZero();
+    assertThat(listener.resumeCount).isZero();
 
     slowWire.catchUp();
     offer("f", 7);
 
-    assertThat(told.resumeCount).isEqualTo(1);
+    assertThat(listener.resumeCount).isEqualTo(1);
     assertThat(slowWire.sentMessages).containsExactly("on its way 1");
 
     restart("snapshot", 7);
@@ -130,11 +131,12 @@ class BrowserChannelTest {
     List<SerializedPush> burst =
         IntStream.range(0, 5).mapToObj(i -> longMessage("event " + i, i)).toList();
     FakeWire fastWire = FakeWire.fast();
-    new BrowserChannel(fastWire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 10), told)
+    new BrowserChannel(
+            fastWire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 10), listener)
         .offer(WebSocketFrame.split(burst));
     BrowserChannel slowChannel =
         new BrowserChannel(
-            slowWire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 10), told);
+            slowWire, VisibleClusters.EVERYTHING, new BrowserChannel.Room(3, 10), listener);
     List.of("on its way", "a", "b", "c")
         .forEach(key -> slowChannel.offer(List.of(WebSocketFrame.of(message(key, 1)))));
     slowChannel.offer(WebSocketFrame.split(burst));
@@ -174,7 +176,7 @@ class BrowserChannelTest {
     slowWire.catchUp();
 
     assertThat(slowWire.sentMessages).containsExactly("snapshot 1", "part 1");
-    assertThat(told.resumeCount).isEqualTo(1);
+    assertThat(listener.resumeCount).isEqualTo(1);
   }
 
   @Test
@@ -218,8 +220,8 @@ class BrowserChannelTest {
   @Test
   void consecutiveFastSendsDoNotRecurse() {
     BrowserChannel[] channelRef = new BrowserChannel[1];
-    Told resendingListener =
-        new Told() {
+    RecordingListener resendingListener =
+        new RecordingListener() {
           @Override
           public void sent(WebSocketFrame frame) {
             super.sent(frame);
@@ -256,7 +258,7 @@ class BrowserChannelTest {
     return new SerializedPush(key, seq, key + " " + seq, 0, Audience.ALL_USERS);
   }
 
-  private static class Told implements BrowserChannel.Listener {
+  private static class RecordingListener implements BrowserChannel.Listener {
     final List<WebSocketFrame> frames = new ArrayList<>();
     int resumeCount;
 

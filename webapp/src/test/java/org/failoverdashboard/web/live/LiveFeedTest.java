@@ -27,7 +27,7 @@ import org.failoverdashboard.web.json.JsonMapperProducer;
 import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
-import org.failoverdashboard.web.live.status.ObserverStatus;
+import org.failoverdashboard.web.live.status.InstanceStatus;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +50,7 @@ class LiveFeedTest {
           json,
           time);
 
-  /** Whoever is told of the cluster later is told it too. */
+  /** Later pushes of the cluster also include its readiness. */
   @Test
   void readinessIsPushedWithTheCluster() {
     FakeWire browser = join(null);
@@ -65,7 +65,8 @@ class LiveFeedTest {
   }
 
   /**
-   * Who tells of readiness has looked at the cluster a moment before, and others tell of it too.
+   * A readiness update carries a slightly older view, and a newer one may have been pushed in the
+   * meantime.
    */
   @Test
   void readinessUpdateNeverResendsStaleClusterView() {
@@ -366,7 +367,7 @@ class LiveFeedTest {
 
   private Change instanceViewChange(String cluster, Diagnosis.Kind kind) {
     return new Change.SightMoved(
-        "two", new ObserverStatus.Sees(cluster, 1, kind, "seen", List.of()), time.nanoTime());
+        "two", new InstanceStatus.Sees(cluster, 1, kind, "seen", List.of()), time.nanoTime());
   }
 
   @Test
@@ -384,8 +385,8 @@ class LiveFeedTest {
   }
 
   private Change instanceChange(boolean leader, long ageMs) {
-    return new Change.ObserversMoved(
-        List.of(new ObserverStatus("two", false, leader, false, time.now(), ageMs, List.of())),
+    return new Change.InstancesChanged(
+        List.of(new InstanceStatus("two", false, leader, false, time.now(), ageMs, List.of())),
         time.nanoTime());
   }
 
@@ -526,7 +527,7 @@ class LiveFeedTest {
         stream,
         "node.state_changed",
         time.now(),
-        Actor.observer("here"),
+        Actor.instance("here"),
         null,
         "it happened",
         Map.of());
@@ -541,7 +542,7 @@ class LiveFeedTest {
     return Clusters.node(1, "primary", NodeState.PRIMARY, position, null, null);
   }
 
-  /** Whom nothing is told of a channel. */
+  /** A listener that ignores all channel callbacks. */
   private static final class Deaf implements BrowserChannel.Listener {
     @Override
     public void sent(WebSocketFrame frame) {}

@@ -11,7 +11,7 @@ import org.failoverdashboard.web.Clusters;
 import org.failoverdashboard.web.live.PushMessage.Slice;
 import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.DashboardState;
-import org.failoverdashboard.web.live.status.ObserverStatus;
+import org.failoverdashboard.web.live.status.InstanceStatus;
 import org.junit.jupiter.api.Test;
 
 class SlicesTest {
@@ -32,8 +32,8 @@ class SlicesTest {
     assertThat(slices).extracting(slice -> slice.clusters().size()).containsExactly(50, 50, 20);
     assertThat(slices.stream().flatMap(slice -> slice.clusters().stream()))
         .containsExactlyElementsOf(fullState.clusters());
-    assertThat(slices.stream().flatMap(slice -> slice.observers().getFirst().sees().stream()))
-        .containsExactlyElementsOf(fullState.observers().getFirst().sees());
+    assertThat(slices.stream().flatMap(slice -> slice.instances().getFirst().sees().stream()))
+        .containsExactlyElementsOf(fullState.instances().getFirst().sees());
   }
 
   @Test
@@ -44,15 +44,15 @@ class SlicesTest {
 
   private static DashboardState dashboardState(int clusters, int instanceViews) {
     ClusterStatus status = ClusterStatus.of(Clusters.ordersCluster(1, Clusters.primary()), null);
-    List<ObserverStatus.Sees> sees =
+    List<InstanceStatus.Sees> sees =
         IntStream.range(0, instanceViews)
             .mapToObj(i ->
-                new ObserverStatus.Sees(
+                new InstanceStatus.Sees(
                     "cluster-" + i, i, Diagnosis.Kind.HEALTHY, "seen", List.of()))
             .toList();
-    var instance = new ObserverStatus("here", true, true, false, Instant.EPOCH, 0, sees);
+    var instance = new InstanceStatus("here", true, true, false, Instant.EPOCH, 0, sees);
     return with(
-        with(Clusters.emptyState(), DashboardState::observers, List.of(instance)),
+        with(Clusters.emptyState(), DashboardState::instances, List.of(instance)),
         DashboardState::clusters,
         IntStream.range(0, clusters)
             .mapToObj(i -> with(status, ClusterStatus::id, "id-" + i))

@@ -16,7 +16,7 @@ class DomainEventLoggerTest {
   private static DomainEvent event(
       String stream, @Nullable UUID incident, Map<String, Object> payload) {
     Instant noon = Instant.parse("2026-05-04T12:00:00Z");
-    Actor actor = Actor.observer("here");
+    Actor actor = Actor.instance("here");
     return new DomainEvent(ID, stream, "node.state_changed", noon, actor, incident, "why", payload);
   }
 

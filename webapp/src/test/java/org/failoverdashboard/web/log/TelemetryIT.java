@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Somebody has the log sent on, as docs/operations/monitoring.md says. */
+/** Tests the log export that docs/operations/monitoring.md describes. */
 @Tag("alerts")
 final class TelemetryIT {
   private static final String COLLECTOR_URL = "http://collector:4318";

@@ -31,7 +31,7 @@ class ClusterMetricsTest {
     assertThat(ClusterMetrics.readinessValue(view, Readiness.NO_FINDINGS, _ -> false)).isZero();
   }
 
-  /** Rules that count what is up would wake somebody for planned work. */
+  /** Otherwise alert rules on this gauge would page an operator for planned maintenance. */
   @Test
   void nodeInMaintenanceHasNoUpGauge() {
     ClusterView before = cluster(NodeState.MAINTENANCE, Duration.ofMillis(2));

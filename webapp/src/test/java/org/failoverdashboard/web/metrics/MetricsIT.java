@@ -37,8 +37,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What docs/metrics says of metrics is what the program tells; Prometheus' own promtool understands
- * its rules, its dashboards and the list of exporters.
+ * Tests that docs/metrics matches the exported metrics, and that promtool accepts its rules,
+ * dashboards and list of exporters.
  */
 @Tag("alerts")
 final class MetricsIT {
@@ -115,7 +115,7 @@ final class MetricsIT {
     system.ensureIncident();
     List<String> expressions = new ArrayList<>(dashboardExpressions());
     rules().forEach(rule -> expressions.add(rule.path("expr").asText()));
-    // An incident is counted once somebody can write again.
+    // An incident is counted once writes work again.
     system.await(
         "an incident among the metrics",
         () ->

@@ -13,7 +13,7 @@ import org.failoverdashboard.fixtures.deployment.Deployment;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.ldap.CompanyDirectory;
 
-/** The program in a real Liberty, whose people sign in at a real Keycloak. */
+/** Failover Dashboard in a real Liberty, with users who sign in through a real Keycloak. */
 final class Company implements AutoCloseable {
   static final String ROLE_MAPPING =
       "viewers=viewer; on-call=operator; orders-team=viewer operator:orders";
@@ -74,7 +74,7 @@ final class Company implements AutoCloseable {
     return ldap;
   }
 
-  /** As if the time of all sessions of that person were over. */
+  /** Expires all sessions of that user. */
   void expireSessions(String user) {
     Programs.controlDatabase(dashboardServer)
         .update(

@@ -36,7 +36,7 @@ final class FakeProvider implements AutoCloseable {
   String issuer;
   String idToken = "";
 
-  /** What it tells of a person who is asked for by the token; nothing where this is empty. */
+  /** The body of the UserInfo response. If it is empty, the endpoint returns an error. */
   String userInfo = "";
 
   /** How it answers then. */
@@ -151,7 +151,7 @@ final class FakeProvider implements AutoCloseable {
     }
   }
 
-  /** As a provider says it of whoever began that journey. */
+  /** Returns the claims that a provider would issue for the user who started the sign-in. */
   JWTClaimsSet.Builder claims(Map<String, Object> extraClaims) {
     long now = System.currentTimeMillis();
     JWTClaimsSet.Builder claims =

@@ -180,7 +180,7 @@ final class Keycloak implements AutoCloseable {
     }
   }
 
-  /** As if nobody had registered it yet. */
+  /** Deletes the client, as if it had never been registered. */
   void deleteClient(String client) throws IOException, InterruptedException {
     String id = adminRequest("GET", "/clients?clientId=" + client).path(0).path("id").asText();
     adminRequest("DELETE", "/clients/" + id);

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Registers the program at a Keycloak that does not know it, as somebody does who has
- * docs/operations/authentication.md and nothing else: each thing that is clicked on is named there.
+ * Registers Failover Dashboard in Keycloak's console by following only
+ * docs/operations/authentication.md. Every control that the test clicks is named there.
  */
 @Tag("identity")
 final class KeycloakConsoleIT {

@@ -170,8 +170,9 @@ final class OidcCodeExchangeTest {
   }
 
   /**
-   * Whoever sets what docs/operations/authentication.md says of a provider. It tells in the ID
-   * token and by UserInfo what its manual says, each claim to whoever asks for the scope before it.
+   * Uses the settings that docs/operations/authentication.md gives for each provider. The fake
+   * returns the ID token and UserInfo claims from that provider's manual. Each claim requires the
+   * scope that precedes it.
    */
   @ParameterizedTest
   @CsvSource(
@@ -272,7 +273,8 @@ final class OidcCodeExchangeTest {
   }
 
   /**
-   * Whoever seems to have no group loses all sessions; a provider that is ill says no such thing.
+   * A user without groups loses all sessions, so a provider failure must not be read as an empty
+   * group list.
    */
   @ParameterizedTest
   @ValueSource(ints = {429, 500, 503})
@@ -350,7 +352,7 @@ final class OidcCodeExchangeTest {
         .refusal();
   }
 
-  /** Groups that are left out say nothing where roles of the application give rights. */
+  /** An omitted groups claim is irrelevant when application roles grant the privileges. */
   @Test
   void losingTheApplicationRoleRevokesPermissions() throws Exception {
     fake.idToken = fake.sign(validClaims().claim("groups", null).claim("hasgroups", true).build());

@@ -347,7 +347,7 @@ final class OidcConfigurationIT {
         .orElseThrow();
   }
 
-  /** How somebody is answered who has nothing but a copy of that token. */
+  /** Returns the response status for a client that has only a copy of this token. */
   private int statusWithToken(String token) throws Exception {
     return send("/api/v1/me", "failover_token=" + token).statusCode();
   }

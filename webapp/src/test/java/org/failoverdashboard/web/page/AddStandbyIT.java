@@ -39,7 +39,7 @@ final class AddStandbyIT extends BrowserTestBase {
       // Other tests need this node, even after a failure.
       ObjectNode restoredNode =
           ((ObjectNode) node)
-              .put("password", system.catalog().observer().password())
+              .put("password", system.catalog().dashboardRole().password())
               .without("password_stored");
       AdminRestClient.Answer current = admin.get(path);
       system.catalog().rejoin(standby.name(), primary.name());
@@ -80,7 +80,7 @@ final class AddStandbyIT extends BrowserTestBase {
 
   private void correctPassword() {
     page.getByText("Edit the node").click();
-    dashboardBrowser.fill("password", system.catalog().observer().password());
+    dashboardBrowser.fill("password", system.catalog().dashboardRole().password());
     dashboardBrowser.field("check").uncheck();
     dashboardBrowser.press("save");
     page.waitForURL("**/inventory/clusters/catalog");

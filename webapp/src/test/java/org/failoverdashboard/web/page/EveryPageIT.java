@@ -58,7 +58,7 @@ final class EveryPageIT {
     PAGES.put("errors", "/errors");
   }
 
-  /** States and cells that are told by less than a word and a shape. */
+  /** Finds states and cells that lack a label or a shape. */
   private static final String UNLABELED_BADGES_SCRIPT =
       """
       () => [...document.querySelectorAll(".badge, .cell a")]

@@ -325,7 +325,9 @@ final class HistoricalViewIT {
     return summarizeStates(get("/status?as_of=" + timestamp));
   }
 
-  /** All that people must see at once: what a state is, without words and numbers. */
+  /**
+   * Summarizes the states that users must see immediately, without descriptions and measurements.
+   */
   private static String summarizeStates(JsonNode cluster) {
     StringBuilder states = new StringBuilder();
     states.append(cluster.path("term")).append(cluster.path("primary"));

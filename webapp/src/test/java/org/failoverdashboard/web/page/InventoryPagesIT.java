@@ -178,7 +178,7 @@ final class InventoryPagesIT extends BrowserTestBase {
     assertThat(page.locator("#plan")).containsText(standby + " will no longer be promoted");
     assertThat(dashboardBrowser.field("promotion")).hasValue("never");
     dashboardBrowser.checkPageAtAllWidths("node-preview");
-    dashboardBrowser.fill("password", system.catalog().observer().password());
+    dashboardBrowser.fill("password", system.catalog().dashboardRole().password());
     dashboardBrowser.press("preview");
     assertThat(dashboardBrowser.fieldError("password")).containsText("enter it again");
 
@@ -270,7 +270,7 @@ final class InventoryPagesIT extends BrowserTestBase {
   private void discoverEditExportAndDelete(LabCluster cluster) throws IOException {
     LabNode primary = cluster.primary().orElseThrow();
     LabNode standby = RunningSystem.standbyOf(cluster);
-    Credentials credentials = cluster.observer();
+    Credentials credentials = cluster.dashboardRole();
     dashboardBrowser.signIn("/inventory");
     page.getByText("Add a cluster").click();
     dashboardBrowser.fill("host", "127.0.0.1");

@@ -122,7 +122,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     }
   }
 
-  /** A pause has its own way to be ended: no order lifts it, and the dialog leads there. */
+  /** A request cannot override a pause, so the dialog offers to resume the cluster instead. */
   private void assertBlocked(Locator dialog) {
     assertThat(dialog).containsText("Not possible");
     assertThat(dialog.locator(".rehearsed")).containsText("paused by an operator");

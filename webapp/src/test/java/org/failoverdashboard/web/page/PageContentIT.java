@@ -95,7 +95,7 @@ final class PageContentIT extends BrowserFaultTestBase {
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
-  /** What who sees no colours at all can tell apart is told by words and shapes. */
+  /** Simulates total color blindness, under which states must differ by text and shape. */
   private void screenshotWithoutColors(String name) {
     emulateVision("achromatopsia");
     dashboardBrowser.screenshot(name);
@@ -178,7 +178,7 @@ final class PageContentIT extends BrowserFaultTestBase {
     assertThat(dashboardBrowser.find("#charts .u-legend").first()).containsText("orders-us-east-1");
   }
 
-  /** How long before a moment that stands which the legend tells under the pointer, in seconds. */
+  /** Returns how many seconds the legend's time under the pointer precedes the reference time. */
   private Optional<Long> legendAgeSeconds(Locator plot, Instant reference, double fraction) {
     plot.scrollIntoViewIfNeeded();
     BoundingBox box = plot.boundingBox();
@@ -201,7 +201,7 @@ final class PageContentIT extends BrowserFaultTestBase {
 
     assertThat(nodeRow(primary)).hasAttribute("data-state", "PRIMARY");
     Locator ordersRow = dashboardBrowser.find("#dark tr[data-cluster='orders']");
-    // Earlier tests may have moved the primary away from the only instance.
+    // Earlier tests may have moved the primary out of the only instance's region.
     boolean losesInstance = primary.region().equals(RunningSystem.HOME_REGION);
     assertThat(ordersRow).hasAttribute("data-outcome", losesInstance ? "REFUSE" : "FAIL_OVER");
     assertThat(ordersRow).containsText("its primary");

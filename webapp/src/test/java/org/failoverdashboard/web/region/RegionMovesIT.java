@@ -252,7 +252,7 @@ final class RegionMovesIT {
     return regions.move(id);
   }
 
-  /** Where a busy machine made a server stumble, somebody tries again. */
+  /** Retries the move, because a busy machine can cause transient server failures. */
   private JsonNode awaitEnd(Answer response, Set<String> left) {
     JsonNode finishedMove = awaitEnd(response);
     for (int tries = 0; tries < 5 && !clustersLeftBehind(finishedMove).equals(left); tries++) {

@@ -9,7 +9,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.SecurityContext;
 import org.eclipse.microprofile.jwt.JsonWebToken;
 
-/** What only some may ask, by the roles that the token tells. */
+/** Resources that are restricted by the roles in the token. */
 @RequestScoped
 @Path("/")
 public class OrdersResource {

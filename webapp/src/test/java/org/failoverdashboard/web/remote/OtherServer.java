@@ -146,7 +146,7 @@ public final class OtherServer implements AutoCloseable {
     }
   }
 
-  /** Asks one of the applications as whoever has that token. */
+  /** Sends a request with this token to one of the applications. */
   public HttpResponse<String> get(String application, String path, String token)
       throws IOException {
     HttpRequest.Builder request =

@@ -111,7 +111,10 @@ class AccessTokensTest {
     assertThat(tokens.verifyAllowingExpired(token)).isEmpty();
   }
 
-  /** With another pair under the same name no signature is right: so nobody looked at it again. */
+  /**
+   * Replacing the key pair under the same name invalidates every signature, so success proves that
+   * the result was cached.
+   */
   @Test
   void theSignatureOfATokenIsVerifiedOnceAMinute() {
     assertThat(tokens.verify(token)).contains(payload);

@@ -27,7 +27,7 @@ class AuthenticationServiceTest {
   private final FakeSessions sessionStore = new FakeSessions(time);
   private final BrowserSessions sessions =
       new BrowserSessions(users, sessionStore, keys, UUID::randomUUID, time);
-  private final ToldRejections rejections = new ToldRejections();
+  private final ReportedRejections rejections = new ReportedRejections();
   private final List<String> sentToLiberty = new ArrayList<>();
   private final AuthenticationService authenticationService = createService(0);
 
@@ -177,7 +177,7 @@ class AuthenticationServiceTest {
         time);
   }
 
-  private static final class ToldRejections extends AuthenticationEvents {
+  private static final class ReportedRejections extends AuthenticationEvents {
     private final List<Rejection.Kind> kinds = new ArrayList<>();
 
     @Override

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 
-/** What all instances counted, as Redis keeps it, or nothing while it is away. */
+/** Counters shared by all instances, as in Redis. They return nothing while unavailable. */
 final class CountsOfAll implements SharedCounters {
   final Map<String, Long> counts = new HashMap<>();
   boolean unavailable;

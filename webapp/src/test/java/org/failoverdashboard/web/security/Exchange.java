@@ -24,7 +24,7 @@ final class Exchange {
     return cookieType.read(request()).orElseThrow();
   }
 
-  /** What somebody sees who copies all cookies now. */
+  /** Returns an exchange with a copy of the current cookies. */
   Exchange copy() {
     Exchange copy = new Exchange();
     copy.cookieJar.putAll(cookieJar);

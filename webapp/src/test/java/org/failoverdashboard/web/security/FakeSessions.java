@@ -66,7 +66,7 @@ final class FakeSessions implements SessionService {
     return new SessionRenewal.Renewed(session, token);
   }
 
-  /** How often somebody came to renew one. */
+  /** Returns the number of renewal attempts. */
   int renewalCount() {
     return renewalCount;
   }

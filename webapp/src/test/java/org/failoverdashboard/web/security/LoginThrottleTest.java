@@ -67,7 +67,7 @@ class LoginThrottleTest {
     assertThrottled("jane", "10.2.0.1");
   }
 
-  /** A directory would find the same person by each. */
+  /** An LDAP directory would resolve all variants to the same user. */
   @ParameterizedTest
   @ValueSource(strings = {"jané doe", "ｊａｎｅ doe", "jane\ufe00 doe", "jane   doe", "\u200bjanedoe"})
   void userNameVariantsShareOneFailureCounter(String variant) {

@@ -15,7 +15,7 @@ import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.web.access.WebSocketAuthorizer;
 import org.junit.jupiter.api.Test;
 
-/** How many WebSockets one person may have open. */
+/** Tests the limit on open WebSockets per user. */
 class OpenWebSocketsTest {
   private static final Identity VIEWER =
       Identity.user("jane", List.of(RoleGrant.everywhere(Role.VIEWER)), false, 0);

@@ -32,7 +32,7 @@ final class FleetSizeMarkerTest {
     assertThat(directory).isEmptyDirectory();
   }
 
-  /** Whoever changed the inventory, a failover perhaps, goes on. */
+  /** The caller that changed the inventory, possibly a failover, must be able to continue. */
   @Test
   void unwritableMarkerIsIgnored() {
     FleetSizeMarker size = new FleetSizeMarker(directory.resolve("gone").toString(), true);

@@ -38,7 +38,9 @@ final class RefusedTablesIT {
     dashboardServer.awaitReady();
   }
 
-  /** An upgrade beside a backup: nobody is told of a failure, and no failover waits for long. */
+  /**
+   * An upgrade runs during a backup. No failure is reported, and no failover is blocked for long.
+   */
   @Test
   void migrationWaitsForLockedTables() throws Exception {
     Flyway.configure()

@@ -25,7 +25,7 @@ public final class AdminRestClient {
     authorization = Programs.basicAuth("admin", dashboardServer.adminPassword());
   }
 
-  /** What came back. */
+  /** An HTTP response. */
   public record Answer(int status, HttpResponse<String> response) {
     String text() {
       return response.body();

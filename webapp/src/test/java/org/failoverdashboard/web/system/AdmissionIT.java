@@ -15,13 +15,13 @@ import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Real servers are checked, discovered and asked for their rights over REST. */
+/** Tests validation, discovery and privilege checks of real servers over REST. */
 @Tag("operations")
 final class AdmissionIT extends UnchangedInventory {
   @Test
   void rejectsUnmonitorableServerAndNamesTheOffendingField()
       throws IOException, InterruptedException {
-    Credentials credentials = system.orders().observer();
+    Credentials credentials = system.orders().dashboardRole();
     LabNode node = system.orders().nodes().getFirst();
     int httpPort = system.dashboard().program().uri().getPort();
     assertRefused(nodeJson("db9.invalid", 5432, credentials), "host", "does not resolve");
@@ -79,7 +79,7 @@ final class AdmissionIT extends UnchangedInventory {
 
   @Test
   void aClusterIsDiscoveredFromAStandby() throws IOException, InterruptedException {
-    Credentials credentials = system.orders().observer();
+    Credentials credentials = system.orders().dashboardRole();
     LabNode standby = standbyOf(system.orders());
     String requestJson =
         """

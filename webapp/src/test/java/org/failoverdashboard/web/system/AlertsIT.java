@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What people have to know is caused for real. Every kind of channel hears of it once, in words for
- * the lock screen of a phone, and of its end. {@link LostRegionIT} does so for a whole region.
+ * Causes real alert conditions. Every channel type must receive each alert and its resolution once,
+ * in text that fits a phone's lock screen. {@link LostRegionIT} does the same for a whole region.
  */
 @Tag("alerts")
 final class AlertsIT {
@@ -69,7 +69,8 @@ final class AlertsIT {
   void alertsOnSlowPrimary() throws IOException, InterruptedException {
     LabNode primary = system.catalog().primary().orElseThrow();
     try (NotificationReceivers notificationReceivers = createReceivers("catalog", "slow")) {
-      // Step by step: whoever takes a second all at once gives no answer, and is told as that.
+      // Raise the latency gradually. A sudden delay of a second would be reported as an
+      // unresponsive primary.
       for (int latencyMs : new int[] {80, 220, 600}) {
         primary.clientProxy().fault(LinkFault.delayed(Duration.ofMillis(latencyMs)));
         system.time().sleep(Duration.ofSeconds(4));

@@ -278,7 +278,7 @@ final class DebianHosts implements AutoCloseable {
     return new Said(result.status(), result.text());
   }
 
-  /** By the signal that nobody can put off: it takes everything in the namespaces along. */
+  /** Sends SIGKILL, which also ends every process in the namespaces. */
   @Override
   public void close() {
     namespaceProcess.destroyForcibly().onExit().join();

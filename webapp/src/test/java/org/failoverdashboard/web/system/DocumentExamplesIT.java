@@ -231,8 +231,8 @@ final class DocumentExamplesIT {
     LabNode primary = system.catalog().primary().orElseThrow();
     return form.put("host", "127.0.0.1")
         .put("port", primary.server().port())
-        .put("user", system.catalog().observer().user())
-        .put("password", system.catalog().observer().password())
+        .put("user", system.catalog().dashboardRole().user())
+        .put("password", system.catalog().dashboardRole().password())
         .put("dry_run", true)
         .toString();
   }

@@ -23,7 +23,10 @@ final class FirstHourIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final String PASSWORD = "watch-7431";
 
-  /** What people do until it can be failed over: each a line at a shell, or pasted into psql. */
+  /**
+   * The commands that a user needs before a failover works. Each is one shell line or one paste
+   * into psql.
+   */
   private final List<String> typedCommands = new ArrayList<>();
 
   @TempDir private Path directory;

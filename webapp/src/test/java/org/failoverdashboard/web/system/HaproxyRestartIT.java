@@ -293,7 +293,9 @@ final class HaproxyRestartIT {
     return request.equals(primaryName + "/primary?token=TOKEN ready") ? "ready up\n" : "down\n";
   }
 
-  /** Who answers a good many clients; empty while nobody does. */
+  /**
+   * Returns the servers that a series of clients reaches, or an empty set if a connection fails.
+   */
   private Set<String> reachedServers() {
     Set<String> names = new TreeSet<>();
     for (int client = 0; client < 9; client++) {

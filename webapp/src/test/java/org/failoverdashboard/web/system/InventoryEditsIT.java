@@ -251,7 +251,9 @@ final class InventoryEditsIT extends UnchangedInventory {
             CLUSTER + "/nodes",
             node("d", stranger)
                 .replace("127.0.0.1", "localhost")
-                .replace(cluster.observer().password(), system.catalog().observer().password())),
+                .replace(
+                    cluster.dashboardRole().password(),
+                    system.catalog().dashboardRole().password())),
         "is the same server as catalog/");
 
     accept(new Request("POST", CLUSTER + "/nodes?check=false", node("x", primary)));
@@ -291,7 +293,7 @@ final class InventoryEditsIT extends UnchangedInventory {
             system.time())) {
       String stranger =
           node("d", other.nodes().getFirst())
-              .replace(cluster.observer().password(), other.observer().password());
+              .replace(cluster.dashboardRole().password(), other.dashboardRole().password());
 
       refuse(
           new Request("POST", CLUSTER + "/nodes", stranger),
@@ -320,11 +322,11 @@ final class InventoryEditsIT extends UnchangedInventory {
         new Request(
             "PUT",
             CLUSTER + "/nodes/a",
-            node("a", primary).replace(cluster.observer().password(), "rotated"));
+            node("a", primary).replace(cluster.dashboardRole().password(), "rotated"));
 
     refuse(newPassword, "change the server first");
     SqlClient.on(primary)
-        .execute("alter role " + cluster.observer().user() + " password 'rotated'");
+        .execute("alter role " + cluster.dashboardRole().user() + " password 'rotated'");
     accept(newPassword);
   }
 
@@ -400,8 +402,8 @@ final class InventoryEditsIT extends UnchangedInventory {
             name,
             server.region(),
             server.server().port(),
-            cluster.observer().user(),
-            cluster.observer().password(),
+            cluster.dashboardRole().user(),
+            cluster.dashboardRole().password(),
             Stream.of(fields).map(it -> ", " + it).collect(Collectors.joining()));
   }
 

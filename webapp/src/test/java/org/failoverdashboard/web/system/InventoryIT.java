@@ -55,7 +55,7 @@ final class InventoryIT extends UnchangedInventory {
 
   @Test
   void noResponseContainsAPassword() throws IOException, InterruptedException {
-    String password = system.orders().observer().password();
+    String password = system.orders().dashboardRole().password();
     assertThat(before).doesNotContain(password);
     assertThat(adminRestClient.get("/clusters").text()).doesNotContain(password);
     assertThat(adminRestClient.get("/events?limit=200").text()).doesNotContain(password);

@@ -80,7 +80,9 @@ final class LabDrillIT {
         .isNotEqualTo(primary.name());
   }
 
-  /** Whether an asynchronous primary is lost, or only silent, nobody there can tell. */
+  /**
+   * In that drill, a dead asynchronous primary cannot be distinguished from an unresponsive one.
+   */
   @Test
   void rejectsRegionDrillNeedingManualIntervention() {
     client.postYaml(

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 /** The order that has commits wait for a standby, on real servers. */
 @Tag("operations")
 final class LoseNothingIT extends UnchangedInventory {
-  /** Of three servers whose commits wait for nobody, one standby streaming under another name. */
+  /**
+   * Starts with three servers that commit asynchronously. One standby streams under a different
+   * name.
+   */
   @Test
   void enablesSynchronousCommitOnEveryServer() throws Exception {
     String path = "/clusters/orders/synchronous-replication";

@@ -38,7 +38,7 @@ final class LostRegionIT {
 
   private final SystemTime time = new SystemTime();
 
-  /** An Alertmanager is told of each, and groups by itself. */
+  /** Alertmanager receives each alert separately and groups them itself. */
   @Test
   void regionLossSendsOneAlertForAllClusters(@TempDir Path directory)
       throws IOException, InterruptedException {
@@ -52,7 +52,7 @@ final class LostRegionIT {
                 "{}")) {
       forEachLink(dashboard, proxy -> proxy.fault(LinkFault.SILENT));
       notificationReceivers.awaitMessages(1);
-      // What else fails there would be told by now.
+      // Wait long enough for any other alert from that region to be sent.
       time.sleep(Duration.ofSeconds(30));
       forEachLink(dashboard, FaultProxy::heal);
       dashboard.awaitHealthy();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Pauses, maintenance and the storm brake over REST. */
+/** Tests pauses, maintenance and the circuit breaker over REST. */
 @Tag("operations")
 final class PausesIT extends UnchangedInventory {
   private static final String REASON_JSON = "{\"reason\": \"a new kernel\"}";

@@ -113,7 +113,7 @@ public final class RunningSystem {
     return dashboard;
   }
 
-  /** Whom the program tells of what happens, as a system outside. */
+  /** Returns the external webhook receiver to which Failover Dashboard sends its events. */
   public WebhookInbox inbox() {
     return inbox;
   }
@@ -143,7 +143,7 @@ public final class RunningSystem {
    */
   public String externalInventory() {
     int port = catalog().primary().orElseThrow().server().port();
-    return EXTERNAL_INVENTORY.formatted(port, catalog().observer().password());
+    return EXTERNAL_INVENTORY.formatted(port, catalog().dashboardRole().password());
   }
 
   /** The id of any incident that has ended; where there was none so far, one is made. */

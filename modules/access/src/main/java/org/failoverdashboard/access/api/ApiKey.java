@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An API key as shown to users, without its secret.
  *
- * @param prefix the start of the secret, used to tell keys apart
+ * @param prefix the start of the secret, used to distinguish keys
  * @param createdBy the user or key that created it
  * @param expiresAt {@link #NO_EXPIRY} for a wall display
  * @param usedAt the last use, to the minute; null if never used

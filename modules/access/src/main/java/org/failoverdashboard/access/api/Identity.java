@@ -27,7 +27,7 @@ public record Identity(
     long stamp,
     @Nullable Instant until,
     @Nullable UUID session) {
-  private static final String PERSON_KIND = "person";
+  private static final String USER_KIND = "person";
   private static final String API_KEY_KIND = "key";
 
   public Identity {
@@ -36,7 +36,7 @@ public record Identity(
 
   public static Identity user(
       String name, List<RoleGrant> grants, boolean mustChangePassword, long stamp) {
-    return new Identity(PERSON_KIND, name, grants, mustChangePassword, stamp, null, null);
+    return new Identity(USER_KIND, name, grants, mustChangePassword, stamp, null, null);
   }
 
   public static Identity key(String name, List<RoleGrant> grants, long stamp, Instant expiresAt) {
@@ -60,7 +60,7 @@ public record Identity(
   }
 
   public boolean isUser() {
-    return kind.equals(PERSON_KIND);
+    return kind.equals(USER_KIND);
   }
 
   /** Returns the principal name. Usernames contain no colon, so users and keys cannot collide. */

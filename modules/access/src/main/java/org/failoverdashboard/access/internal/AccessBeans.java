@@ -67,7 +67,7 @@ class AccessBeans {
         new PasswordMatcher(hasher.dummyHash(), hasher::matches, randomBytes),
         keyStore::findAll,
         keys,
-        name -> store.updateDetails(name, person -> person.recordSignIn(time.now())),
+        name -> store.updateDetails(name, user -> user.recordSignIn(time.now())),
         sessionService::isRevoked,
         configuredAdmin,
         time);

@@ -53,13 +53,13 @@ public class StoredUserService implements UserService {
     rejectIfConfiguredAdmin(name, "is taken by the administrator defined in the configuration");
     String passwordHash = hasher.hash(String.valueOf(form.password()));
     Instant now = time.now();
-    UserEntity person =
+    UserEntity user =
         new UserEntity(
             idGenerator.next(), name, passwordHash, UserFormValidator.grants(form.grants()), now);
-    person.assignTemporaryPassword(passwordHash, passwordPolicy.ends(now));
+    user.assignTemporaryPassword(passwordHash, passwordPolicy.ends(now));
     writeAndRefresh(() ->
         store.create(
-            person,
+            user,
             () ->
                 recordEvent("access.person.created", actor, name + " was added as a user", name)));
   }
@@ -76,17 +76,17 @@ public class StoredUserService implements UserService {
         accountCache.accounts().isLastPermanentAdmin(name, now) ? null : passwordPolicy.ends(now);
     updateUser(
         name,
-        person -> {
+        user -> {
           if (form.grants() != null) {
-            person.assignGrants(UserFormValidator.grants(form.grants()));
+            user.assignGrants(UserFormValidator.grants(form.grants()));
           }
           if (form.password() != null) {
-            person.assignTemporaryPassword(hasher.hash(form.password()), expiresAt);
+            user.assignTemporaryPassword(hasher.hash(form.password()), expiresAt);
           }
           if (form.disabled() != null) {
-            person.setDisabled(form.disabled());
+            user.setDisabled(form.disabled());
           }
-          person.revokeAllTokens();
+          user.revokeAllTokens();
           return true;
         },
         "access.person.changed",
@@ -108,8 +108,8 @@ public class StoredUserService implements UserService {
             + " FAILOVER_ADMIN_PASSWORD");
     updateUser(
         name,
-        person -> {
-          person.revokeAllTokens();
+        user -> {
+          user.revokeAllTokens();
           return true;
         },
         "access.person.signed-out",
@@ -136,9 +136,9 @@ public class StoredUserService implements UserService {
     String passwordHash = hasher.hash(newPassword);
     updateUser(
         name,
-        person -> {
-          person.assignPermanentPassword(passwordHash);
-          person.revokeAllTokens();
+        user -> {
+          user.assignPermanentPassword(passwordHash);
+          user.revokeAllTokens();
           return true;
         },
         "access.password.changed",

@@ -65,11 +65,11 @@ public class UserEntity {
 
   /** Creates an external user, who has no password. */
   static UserEntity createExternal(UUID id, ExternalUser user, Instant now) {
-    UserEntity person = new UserEntity(id, user.name(), "", user.grants(), now);
-    person.mustChange = false;
-    person.issuer = user.issuer();
-    person.subject = user.subject();
-    return person;
+    UserEntity entity = new UserEntity(id, user.name(), "", user.grants(), now);
+    entity.mustChange = false;
+    entity.issuer = user.issuer();
+    entity.subject = user.subject();
+    return entity;
   }
 
   /** Updates the user's id at the identity provider. */

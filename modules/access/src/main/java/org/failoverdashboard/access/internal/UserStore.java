@@ -36,24 +36,24 @@ public class UserStore {
   }
 
   /** Stores the first user; returns false if any user exists. */
-  boolean createFirstUser(UserEntity person) {
+  boolean createFirstUser(UserEntity entity) {
     acquireAdvisoryLock();
     if (!findAllRows().isEmpty()) {
       return false;
     }
-    entityManager.persist(person);
+    entityManager.persist(entity);
     return true;
   }
 
   /**
    * @throws InvalidInputException when the name is taken
    */
-  void create(UserEntity person, Runnable eventRecorder) {
+  void create(UserEntity entity, Runnable eventRecorder) {
     acquireAdvisoryLock();
-    if (find(person.name()).isPresent()) {
+    if (find(entity.name()).isPresent()) {
       throw new InvalidInputException("name", "is taken");
     }
-    entityManager.persist(person);
+    entityManager.persist(entity);
     eventRecorder.run();
   }
 
@@ -71,12 +71,12 @@ public class UserStore {
       Instant now,
       Runnable eventRecorder) {
     acquireAdvisoryLock();
-    UserEntity person =
+    UserEntity entity =
         find(name)
             .orElseThrow(() -> new NotInInventoryException("There is no user called " + name));
     AdminAvailability before = UserAccounts.of(findAll(), configuredAdmin).adminAvailability(now);
-    if (!mutation.test(person)) {
-      entityManager.remove(person);
+    if (!mutation.test(entity)) {
+      entityManager.remove(entity);
     }
     entityManager.flush();
     if (UserAccounts.of(findAll(), configuredAdmin).adminAvailability(now).lessThan(before)) {
@@ -115,21 +115,21 @@ public class UserStore {
     }
     if (!existingUsers.isEmpty()) {
       existingUsers.forEach(entity -> entity.updateSubject(user.subject()));
-      UserEntity person = existingUsers.getFirst();
-      boolean grantsChanged = person.updateGrants(user.grants());
-      if (person.isDisabled()) {
-        return new ExternalRegistration(Outcome.DISABLED, person.name());
+      UserEntity entity = existingUsers.getFirst();
+      boolean grantsChanged = entity.updateGrants(user.grants());
+      if (entity.isDisabled()) {
+        return new ExternalRegistration(Outcome.DISABLED, entity.name());
       }
-      person.recordSignIn(now);
+      entity.recordSignIn(now);
       return new ExternalRegistration(
-          grantsChanged ? Outcome.PERMISSIONS_CHANGED : Outcome.UNCHANGED, person.name());
+          grantsChanged ? Outcome.PERMISSIONS_CHANGED : Outcome.UNCHANGED, entity.name());
     }
     if (find(user.name()).isPresent()) {
       return new ExternalRegistration(Outcome.NAME_TAKEN, user.name());
     }
-    UserEntity person = UserEntity.createExternal(id, user, now);
-    person.recordSignIn(now);
-    entityManager.persist(person);
+    UserEntity entity = UserEntity.createExternal(id, user, now);
+    entity.recordSignIn(now);
+    entityManager.persist(entity);
     return new ExternalRegistration(Outcome.CREATED, user.name());
   }
 
@@ -143,11 +143,11 @@ public class UserStore {
     acquireAdvisoryLock();
     List<UserEntity> revokedUsers =
         findExternalUsers(issuer, subject).stream()
-            .filter(person -> person.updateGrants(List.of()))
+            .filter(entity -> entity.updateGrants(List.of()))
             .toList();
-    revokedUsers.forEach(person -> {
-      person.revokeAllTokens();
-      eventRecorder.accept(person.name());
+    revokedUsers.forEach(entity -> {
+      entity.revokeAllTokens();
+      eventRecorder.accept(entity.name());
     });
     return !revokedUsers.isEmpty();
   }

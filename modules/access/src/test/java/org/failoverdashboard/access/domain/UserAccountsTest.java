@@ -69,7 +69,9 @@ class UserAccountsTest {
         .isTrue();
   }
 
-  /** Such as when somebody who comes from elsewhere gives the last one another password. */
+  /**
+   * This matters when, for example, an externally authenticated user resets that admin's password.
+   */
   @Test
   void identifiesLastAdminWithPermanentPassword() {
     UserAccount first = admin("first", null);

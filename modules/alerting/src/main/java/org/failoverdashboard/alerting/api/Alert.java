@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param tags the cluster's tags when the alert opened
  * @param acknowledged null until a user acknowledges the alert
  * @param resolvedAt null while the alert is open
- * @param told the channels that were notified
+ * @param deliveries the channels that were notified
  * @param clusters the affected clusters, as last evaluated
  * @param incident the id of the related incident, if any
  * @param outcome null while the condition holds, or if an earlier version ended the alert
+ * @param remedy the recommended action; null if this version does not know the alert kind
  */
 public record Alert(
     UUID id,
@@ -37,7 +38,7 @@ public record Alert(
     Instant openedAt,
     @Nullable Acknowledged acknowledged,
     @Nullable Instant resolvedAt,
-    @JsonProperty("told") List<DeliveryRecord> told,
+    @JsonProperty("told") List<DeliveryRecord> deliveries,
     List<AffectedCluster> clusters,
     @Nullable UUID incident,
     @Nullable AlertOutcome outcome,
@@ -50,7 +51,7 @@ public record Alert(
    * Records that a channel was notified of an alert.
    *
    * @param notice the id of the notification, which may cover several alerts
-   * @param inHand whether the acknowledgment was also sent (PagerDuty only)
+   * @param acknowledgmentSent whether the acknowledgment was also sent (PagerDuty only)
    * @param over whether the resolution was also sent
    * @param withoutWrites the result of {@link #clustersWithoutWrites} at the last notification
    */
@@ -59,13 +60,13 @@ public record Alert(
       UUID notice,
       Instant firstAt,
       Instant lastAt,
-      @JsonIgnore boolean inHand,
+      @JsonIgnore boolean acknowledgmentSent,
       boolean over,
       @JsonIgnore List<String> withoutWrites) {}
 
   public Alert {
     tags = List.copyOf(tags);
-    told = List.copyOf(told);
+    deliveries = List.copyOf(deliveries);
     clusters = List.copyOf(clusters);
   }
 
@@ -163,7 +164,7 @@ public record Alert(
                         openedAt,
                         acknowledged,
                         resolvedAt,
-                        told)));
+                        deliveries)));
   }
 
   /** Returns a copy with the result of a later evaluation. */
@@ -184,7 +185,7 @@ public record Alert(
         openedAt,
         acknowledged,
         resolvedAt,
-        told,
+        deliveries,
         newClusters,
         newIncident,
         newOutcome,
@@ -213,7 +214,7 @@ public record Alert(
         openedAt,
         acknowledged == null || acknowledged.at().isAfter(time) ? null : acknowledged,
         null,
-        told.stream()
+        deliveries.stream()
             .filter(delivery -> !delivery.firstAt().isAfter(time))
             .map(delivery ->
                 new DeliveryRecord(
@@ -266,7 +267,7 @@ public record Alert(
         openedAt,
         acknowledged,
         end,
-        told,
+        deliveries,
         clusters,
         incident,
         outcome,
@@ -274,6 +275,6 @@ public record Alert(
   }
 
   public Optional<DeliveryRecord> deliveryTo(String channel) {
-    return told.stream().filter(it -> it.channel().equals(channel)).findFirst();
+    return deliveries.stream().filter(it -> it.channel().equals(channel)).findFirst();
   }
 }

@@ -10,16 +10,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param matching null matches all alerts
  * @param channels channel names
- * @param goOn whether later routes are also evaluated
+ * @param continueMatching whether later routes are also evaluated
  * @param repeatMinutes the reminder interval for unacknowledged alerts; null means four hours
- * @param escalateMinutes how long an alert may stay unacknowledged; null disables escalation. Both
- *     escalation fields are serialized only when set, so that older versions can read other routes
+ * @param escalateMinutes how long an alert may stay unacknowledged; null disables escalation.
  * @param escalateTo the channels to notify on escalation
  */
 public record AlertRoute(
     @Nullable AlertScope matching,
     List<String> channels,
-    @JsonProperty("go_on") boolean goOn,
+    @JsonProperty("go_on") boolean continueMatching,
     @Nullable Integer repeatMinutes,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer escalateMinutes,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> escalateTo) {

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param tags cluster tags; one match is enough
  * @param kinds ids from docs/reference/alerts.md
  * @param severities {@code CRITICAL} or {@code WARNING}
- * @param subjects subjects other than clusters, such as {@code observer two}. Serialized only when
- *     set, so that older versions can read other scopes
+ * @param subjects subjects other than clusters, such as {@code observer two}
  */
 public record AlertScope(
     List<String> clusters,

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A notification channel and its delivery status.
  *
  * @param shown the destination without secrets
- * @param toldAt the last successful delivery; null if there was none
+ * @param lastDeliveryAt the last successful delivery; null if there was none
  * @param failures the number of consecutive failed deliveries
  * @param trouble why a pending notification failed, or which recipients were last rejected;
  *     otherwise null

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The input to the alert rules: one instance's view of the system at a point in time.
  *
  * @param at the time of the snapshot
- * @param storm null unless the mass-failover circuit breaker has tripped
+ * @param massFailure null unless the mass-failover circuit breaker has tripped
  * @param sharing whether Redis is available
  * @param storing whether the last history write succeeded
  * @param unapproved failovers that await approval
@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 public record AlertFacts(
     Instant at,
     List<ClusterAlertFacts> clusters,
-    List<RunningInstance> observers,
-    @Nullable MassFailure storm,
+    List<RunningInstance> instances,
+    @Nullable MassFailure massFailure,
     boolean sharing,
     boolean storing,
     List<NotificationChannel> channels,
@@ -49,7 +49,7 @@ public record AlertFacts(
 
   public AlertFacts {
     clusters = List.copyOf(clusters);
-    observers = List.copyOf(observers);
+    instances = List.copyOf(instances);
     channels = List.copyOf(channels);
     unapproved = List.copyOf(unapproved);
     calledOff = List.copyOf(calledOff);

@@ -113,7 +113,7 @@ final class AlertRecovery {
     String name = alert.subject().replaceFirst("^observer ", "");
     String label = "Failover Dashboard instance " + name;
     List<RunningInstance> runs =
-        facts.observers().stream().filter(it -> it.name().equals(name)).toList();
+        facts.instances().stream().filter(it -> it.name().equals(name)).toList();
     if (runs.stream().anyMatch(it -> it.age().compareTo(RunningInstance.HEARTBEAT_TIMEOUT) < 0)) {
       return recovered(label + " sends heartbeats again");
     }

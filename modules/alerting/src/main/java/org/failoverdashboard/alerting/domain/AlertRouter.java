@@ -70,7 +70,7 @@ public record AlertRouter(List<AlertRoute> routes) {
     for (AlertRoute route : routes) {
       if (route.covers(alert)) {
         matchingRoutes.add(route);
-        if (!route.goOn()) {
+        if (!route.continueMatching()) {
           break;
         }
       }

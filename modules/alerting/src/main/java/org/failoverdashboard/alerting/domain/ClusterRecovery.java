@@ -192,7 +192,7 @@ record ClusterRecovery(Alert alert, ClusterAlertFacts cluster, AlertFacts facts)
     if (cluster.view().paused()) {
       return unconfirmed("Automatic failover is paused");
     }
-    return cluster.readiness() != null && cluster.readiness().watchedOnly()
+    return cluster.readiness() != null && cluster.readiness().monitorOnly()
         ? inspected(closed("The cluster is only monitored"))
         : passed(observation);
   }

@@ -155,7 +155,7 @@ public final class IncidentAlerts {
   /** Whether an external manager handles failover, which takes it some time. */
   private static boolean isMonitorOnly(ClusterAlertFacts facts) {
     Readiness readiness = facts.readiness();
-    return readiness != null && readiness.watchedOnly();
+    return readiness != null && readiness.monitorOnly();
   }
 
   /** Matches failovers only, because switchovers and drills are intentional. */
@@ -185,7 +185,7 @@ public final class IncidentAlerts {
                 null,
                 "%s requested a failover that can lose data. A second user must approve it%s"
                     .formatted(
-                        operation.orderedBy().name(),
+                        operation.requestedBy().name(),
                         formatApprovalDeadline(operation.approval()))));
   }
 

@@ -30,7 +30,7 @@ final class InstanceAlerts {
               "Fewer instances are available to confirm a failure. Check the instance's"
                   + " host and its Failover Dashboard service.",
               facts ->
-                  facts.observers().stream()
+                  facts.instances().stream()
                       .filter(instance -> instance.age().compareTo(HEARTBEAT_TIMEOUT) > 0)
                       .map(instance ->
                           AlertMatch.withoutCluster(
@@ -78,7 +78,7 @@ final class InstanceAlerts {
               "The instance gives up leadership and exits. Check that it has restarted, and report the"
                   + " defect with stalled-threads.txt from its log directory.",
               facts ->
-                  facts.observers().stream()
+                  facts.instances().stream()
                       .filter(instance -> instance.stallReason() != null)
                       .map(instance ->
                           AlertMatch.withoutCluster(

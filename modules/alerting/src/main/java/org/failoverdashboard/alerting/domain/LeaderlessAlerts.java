@@ -57,10 +57,10 @@ public final class LeaderlessAlerts {
         peerViews.stream()
             .filter(it ->
                 it.age().compareTo(NetworkFacts.MAX_VIEW_AGE) < 0
-                    && !it.observer().equals(instance))
+                    && !it.instance().equals(instance))
             .filter(it ->
                 it.diagnosis().acceptsWrites()
-                    || (it.observer().equals(lastLeader)
+                    || (it.instance().equals(lastLeader)
                         && WITHOUT_PRIMARY.contains(it.diagnosis())))
             .map(PeerView::cluster)
             .collect(Collectors.toSet());

@@ -38,7 +38,7 @@ public record NetworkFacts(
   /** Whether the region responds to an instance in another region, so that it is not lost. */
   boolean isReachedByPeer(String region, AlertFacts facts) {
     Set<String> outside =
-        facts.observers().stream()
+        facts.instances().stream()
             .filter(it -> it.region() != null && !it.region().equals(region))
             .map(RunningInstance::name)
             .collect(Collectors.toSet());
@@ -48,7 +48,7 @@ public record NetworkFacts(
             .collect(Collectors.toMap(ClusterView::id, Function.identity()));
     return peerViews.stream()
         .filter(it ->
-            outside.contains(it.observer())
+            outside.contains(it.instance())
                 && it.age().compareTo(MAX_VIEW_AGE) < 0
                 && it.diagnosis() != Diagnosis.Kind.UNKNOWN)
         .anyMatch(peer ->

@@ -124,7 +124,7 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
             .count();
     return titlePrefix
         // A channel may have missed the start of an alert, and an open one must name its problem.
-        + (firstAlert.isOpen() || firstAlert.told().isEmpty()
+        + (firstAlert.isOpen() || firstAlert.deliveries().isEmpty()
             ? formatSummary(firstAlert)
             : withCluster(firstAlert, AlertDescriber.latestState(firstAlert)))
         + (otherAlertCount > 0 ? " (and " + otherAlertCount + " more)" : "");

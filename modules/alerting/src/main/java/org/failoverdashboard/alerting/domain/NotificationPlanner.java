@@ -253,7 +253,8 @@ public record NotificationPlanner(
     if (openAlerts.stream().allMatch(alert -> alert.acknowledged() != null)) {
       // PagerDuty keeps escalating until it receives the acknowledgment.
       return channel.type() == ChannelType.PAGERDUTY
-              && !openAlerts.stream().allMatch(alert -> deliveryTo(alert, channel).inHand())
+              && !openAlerts.stream()
+                  .allMatch(alert -> deliveryTo(alert, channel).acknowledgmentSent())
           ? Optional.of(new Notification(notificationId, Occasion.ACKNOWLEDGED, openAlerts))
           : Optional.empty();
     }

@@ -93,7 +93,7 @@ final class ReadinessAlerts {
   private static Optional<AlertMatch> matchNotReady(
       ClusterAlertFacts cluster, Set<String> lostRegions) {
     return Optional.ofNullable(cluster.readiness())
-        .filter(it -> !it.ready() && !it.watchedOnly() && !cluster.view().paused())
+        .filter(it -> !it.ready() && !it.monitorOnly() && !cluster.view().paused())
         .map(it -> "Not ready for failover. " + it.blockers().getFirst().consequence())
         .map(summary ->
             unavailableStandbys(cluster)

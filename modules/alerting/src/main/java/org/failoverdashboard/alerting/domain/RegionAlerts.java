@@ -50,7 +50,7 @@ public final class RegionAlerts {
                   + " Failover Dashboard instances. If the failures are real, release the"
                   + " circuit breaker on the overview.",
               facts ->
-                  Stream.ofNullable(facts.storm())
+                  Stream.ofNullable(facts.massFailure())
                       .map(massFailure ->
                           AlertMatch.withoutCluster(
                               "fleet",

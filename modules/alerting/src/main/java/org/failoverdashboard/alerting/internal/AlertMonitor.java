@@ -126,7 +126,7 @@ public class AlertMonitor {
     localLeaders.forEach(leader ->
         alerts.applyChanges(
             evaluator.evaluate(collectFacts(instances), alerts.open(), time.nanoTime()),
-            Actor.observer(leader.name())));
+            Actor.instance(leader.name())));
     return !localLeaders.isEmpty();
   }
 
@@ -179,7 +179,7 @@ public class AlertMonitor {
                     clearedIncidents))
             .toList(),
         instances,
-        circuitBreaker.state().storm(),
+        circuitBreaker.state().massFailure(),
         redisHealth.available(),
         eventBacklog.status().storing(),
         channelService.all(),

@@ -99,7 +99,7 @@ class AlertingBeans {
         },
         new UnstoredAlerts(alerts::lastKnownOpen, sender, threads, idGenerator, time),
         new LeaderlessAlerts(
-            instanceName, id -> readiness.latest(id).filter(Readiness::watchedOnly).isPresent()),
+            instanceName, id -> readiness.latest(id).filter(Readiness::monitorOnly).isPresent()),
         instanceRegistry,
         peerViews,
         time);

@@ -174,7 +174,7 @@ final class ControlDatabaseOutageNotifier {
   }
 
   private boolean isLeaderAlive() {
-    return peerViews.all().stream().anyMatch(peerView -> peerView.observer().equals(leaderName));
+    return peerViews.all().stream().anyMatch(peerView -> peerView.instance().equals(leaderName));
   }
 
   private boolean hasElapsed(@Nullable Long since, Duration duration) {

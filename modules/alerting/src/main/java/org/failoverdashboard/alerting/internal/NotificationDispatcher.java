@@ -129,7 +129,7 @@ final class NotificationDispatcher {
     this.live = live;
     this.inventory = inventory;
     this.events = new AlertEvents(eventStore, idGenerator, time);
-    this.instanceActor = Actor.observer(instanceName);
+    this.instanceActor = Actor.instance(instanceName);
     this.threads = threads;
     this.time = time;
   }

@@ -209,7 +209,7 @@ final class UnstoredAlerts {
           (_, alert) ->
               alert.withDeliveries(
                   Stream.concat(
-                          alert.told().stream().filter(it -> !it.channel().equals(name)),
+                          alert.deliveries().stream().filter(it -> !it.channel().equals(name)),
                           Stream.of(delivery))
                       .toList()));
     }

@@ -143,7 +143,7 @@ class AlertEvaluatorTest {
         .containsExactly(new AlertChange.Resolved(certificateAlert));
   }
 
-  /** Nobody looks any more whether it would fail over by itself. */
+  /** Readiness is not checked while the cluster is paused, so the problem may still exist. */
   @Test
   void pausingClusterDoesNotResolveNotReadyAlert() {
     AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
@@ -160,7 +160,7 @@ class AlertEvaluatorTest {
         .containsExactly(openAlert);
   }
 
-  /** A pager that is told of the end falls silent, and it has become worse. */
+  /** Resolving the alert would silence the pager although the situation has become worse. */
   @ParameterizedTest
   @CsvSource({
     "no-primary, UNKNOWN",
@@ -206,7 +206,7 @@ class AlertEvaluatorTest {
     assertResolvesOnlyAfterRecovery(lag, standbyDownFacts);
   }
 
-  /** By then every region is silent to this observer: it knows less, not better. */
+  /** This instance can no longer reach any region. That is no evidence of a recovery. */
   @Test
   void keepsRegionAlertOpenWhenAllRegionsAreLost() {
     Alert regionAlert = Fleets.alert("region a", AlertRules.REGION_LOST, Severity.CRITICAL, 0);

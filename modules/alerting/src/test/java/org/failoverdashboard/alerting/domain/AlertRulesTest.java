@@ -74,8 +74,8 @@ class AlertRulesTest {
           "The receiver returned HTTP 401",
           Fleets.START_TIME);
 
-  /** What is seen, and what somebody has to know of it: nothing else. */
-  record Case(String name, AlertFacts seen, Map<String, String> told) {
+  /** The observed facts and the exact set of alerts that they must raise. */
+  record Case(String name, AlertFacts seen, Map<String, String> reported) {
     @Override
     public String toString() {
       return name;
@@ -540,7 +540,7 @@ class AlertRulesTest {
   @ParameterizedTest
   @MethodSource("cases")
   void eachRuleProducesExpectedAlertSummaries(Case testCase) {
-    assertThat(summaries(testCase.seen())).isEqualTo(testCase.told());
+    assertThat(summaries(testCase.seen())).isEqualTo(testCase.reported());
   }
 
   private static Map<String, String> summaries(AlertFacts facts) {
@@ -596,7 +596,7 @@ class AlertRulesTest {
                 : List.of());
   }
 
-  /** A stall is told as such once it lasts; until then it is one of many slow commits. */
+  /** A lasting stall has its own alert. Until then, it counts as a slow commit. */
   @ParameterizedTest
   @CsvSource({
     "HEALTHY, 300, 0, false",

@@ -110,7 +110,7 @@ final class AlertingSimulation {
             alert.id(),
             alert.withDeliveries(
                 Stream.concat(
-                        alert.told().stream().filter(it -> !it.channel().equals(name)),
+                        alert.deliveries().stream().filter(it -> !it.channel().equals(name)),
                         Stream.of(delivery))
                     .toList()));
       }

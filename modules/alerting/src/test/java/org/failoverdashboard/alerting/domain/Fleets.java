@@ -138,7 +138,7 @@ public final class Fleets {
     return with(view, ClusterView::paused, true);
   }
 
-  /** Somebody works on it, and has switched it off. */
+  /** Returns a node that is in maintenance and shut down. */
   static NodeView stoppedMaintenanceNode(String cluster, int number, String region) {
     return withRoundTrip(node(cluster, number, region, NodeState.MAINTENANCE, null), null);
   }

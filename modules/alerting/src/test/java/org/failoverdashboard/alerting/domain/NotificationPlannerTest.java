@@ -50,7 +50,7 @@ class NotificationPlannerTest {
   private final List<AlertRoute> routes = new ArrayList<>();
   private final List<AlertSilence> silences = new ArrayList<>();
 
-  /** While it is in doubt whether region a is lost, nothing there is told at once. */
+  /** Notifications for region a are delayed while it is suspected to be lost. */
   private Set<String> suspectRegions = Set.of("a");
 
   private @Nullable Instant lastDeliveryAt;
@@ -103,7 +103,7 @@ class NotificationPlannerTest {
 
     deliverBetween(60, 99);
 
-    assertThat(findAlert(lag).told())
+    assertThat(findAlert(lag).deliveries())
         .hasSize(delivered ? 1 : 0)
         .noneMatch(Alert.DeliveryRecord::over);
   }
@@ -152,7 +152,7 @@ class NotificationPlannerTest {
     assertThat(deliverAt(10)).isEmpty();
   }
 
-  /** The channel was away meanwhile. */
+  /** The channel was unavailable while the alert was open. */
   @Test
   void deliversMissedAlertLater() {
     alerts.add(PRIMARY_LOST_ALERT);
@@ -306,7 +306,8 @@ class NotificationPlannerTest {
   }
 
   /**
-   * With a node on which somebody works since then; null where that was declared without a word.
+   * Returns a cluster with a node in maintenance since the given time. Null omits the details of
+   * the maintenance.
    */
   private static Cluster clusterInMaintenance(String name, @Nullable Instant since) {
     HostPort address = new HostPort("db.example.com", 5432);
@@ -437,7 +438,7 @@ class NotificationPlannerTest {
         .toList();
   }
 
-  /** What the channel is told then, and takes. */
+  /** Returns the notifications due at that second and records them as delivered. */
   private List<String> deliverAt(int second) {
     Instant now = START_TIME.plusSeconds(second);
     List<Notification> notifications = dueNotifications(second);

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 
 class AlertMonitorTest {
   /**
-   * By these alone it is noticed that a primary is slower than on other days. An open alert would
-   * be over at the turn of an hour in which nobody can read what is usual.
+   * These values are needed to detect a primary that is slower than usual. If a failed hourly read
+   * discarded the baseline, an open alert would be resolved.
    */
   @Test
   void collectsCurrentAndBaselineLatencyOfEachPrimary() {

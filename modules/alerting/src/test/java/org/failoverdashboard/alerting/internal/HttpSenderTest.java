@@ -84,7 +84,7 @@ class HttpSenderTest {
             later -> assertThat(later.why()).isEqualTo("Could not connect to the receiver"));
   }
 
-  /** It would be shown to whoever sees the channel, and told to others. */
+  /** The error is shown to every user who can see the channel, and is sent to other channels. */
   @Test
   void omitsInvalidSecretFromError() throws InterruptedException {
     assertThat(send(receiver.address(), "Bearer €42"))

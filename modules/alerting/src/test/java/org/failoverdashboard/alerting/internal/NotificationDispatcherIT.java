@@ -93,7 +93,7 @@ class NotificationDispatcherIT {
 
   private static final HostPort SERVER = new HostPort("db.example.com", 5432);
 
-  /** On whose only node somebody works. */
+  /** A cluster whose only node is in maintenance. */
   private static final Cluster ORDERS =
       new Cluster(
           new ClusterId(new UUID(0, 1)),
@@ -223,7 +223,9 @@ class NotificationDispatcherIT {
     alerts.applyChanges(List.of(new AlertChange.Resolved(alerts.open().getFirst())), ANN);
     deliverUntil(() -> slack.acceptedBodies().size() + webhook.acceptedBodies().size() == 4);
     await(() ->
-        alerts.resolved(1).getFirst().told().stream().filter(Alert.DeliveryRecord::over).count()
+        alerts.resolved(1).getFirst().deliveries().stream()
+                .filter(Alert.DeliveryRecord::over)
+                .count()
             == 2);
     dispatchers.forEach(NotificationDispatcher::deliver);
 
@@ -330,7 +332,7 @@ class NotificationDispatcherIT {
     resolve("slow");
     resolve("primary-lost");
     leaderDeliversUntil(
-        () -> alerts.resolved(3).stream().allMatch(alert -> alert.told().getFirst().over()));
+        () -> alerts.resolved(3).stream().allMatch(alert -> alert.deliveries().getFirst().over()));
     dispatchers.forEach(NotificationDispatcher::deliver);
 
     assertThat(failingReceiver.acceptedBodies())
@@ -366,7 +368,7 @@ class NotificationDispatcherIT {
         .doesNotContain("lag", "not-ready");
   }
 
-  /** They were never told: the lost region was, and its end. */
+  /** Only the region alert and its resolution were sent. The cluster alerts never were. */
   @Test
   void keepsClusterAlertsSuppressedADayAfterRegionFailure() throws SQLException {
     Receiver receiver = createBackdatedChannel();
@@ -376,7 +378,7 @@ class NotificationDispatcherIT {
     control.execute("update alert set region = 'a', cluster = nullif(cluster, 'region a')");
     resolve("region-lost");
     deliverUntil(() -> receiver.acceptedBodies().size() == 2);
-    await(() -> alerts.resolved(1).getFirst().told().getFirst().over());
+    await(() -> alerts.resolved(1).getFirst().deliveries().getFirst().over());
     resolve("lag");
 
     control.execute(
@@ -422,7 +424,7 @@ class NotificationDispatcherIT {
     assertThat(findChannel("strict").trouble()).isNull();
   }
 
-  /** Somebody cannot write meanwhile: that one notice is not to its taste is no reason to wait. */
+  /** Another alert may report a write outage, so one rejected notification must not delay it. */
   @ParameterizedTest
   @EnumSource(names = {"WEBHOOK", "ALERTMANAGER"})
   void rejectedNotificationDoesNotBlockOthers(ChannelType type) throws SQLException {
@@ -447,7 +449,9 @@ class NotificationDispatcherIT {
         .doesNotContain("catalog");
   }
 
-  /** What began together is refused together, and somebody waits for the other one. */
+  /**
+   * Simultaneous alerts are sent and rejected together. The acceptable one must still be delivered.
+   */
   @ParameterizedTest
   @EnumSource(names = {"WEBHOOK", "ALERTMANAGER"})
   void rejectedAlertKindDoesNotBlockOtherKinds(ChannelType type) throws SQLException {
@@ -530,18 +534,19 @@ class NotificationDispatcherIT {
     channels.save("here", new ChannelForm(null, null, "key", null, null, null), ANN);
     receiver.resume();
     leaderDeliversUntil(
-        () -> !alerts.open().getFirst().told().isEmpty() || receiver.requestCount() > 1);
+        () -> !alerts.open().getFirst().deliveries().isEmpty() || receiver.requestCount() > 1);
     assertThat(receiver.requestCount()).isOne();
   }
 
-  /** It would ring the next ones; more of the same would tell nobody anything. */
+  /** Without the acknowledgment, PagerDuty would escalate. Repeating it adds nothing. */
   @Test
   void sendsAcknowledgmentToPagerDutyOnce() throws InterruptedException, SQLException {
     Receiver pager = createChannel("pager", ChannelType.PAGERDUTY);
     openAlerts();
-    leaderDeliversUntil(() -> !alerts.open().getFirst().told().isEmpty());
+    leaderDeliversUntil(() -> !alerts.open().getFirst().deliveries().isEmpty());
     alerts.acknowledge(alerts.open().getFirst().id(), ANN, null);
-    leaderDeliversUntil(() -> alerts.open().getFirst().told().getFirst().inHand());
+    leaderDeliversUntil(
+        () -> alerts.open().getFirst().deliveries().getFirst().acknowledgmentSent());
     finishSending();
     dispatchers.forEach(NotificationDispatcher::deliver);
     finishSending();
@@ -589,14 +594,14 @@ class NotificationDispatcherIT {
     Receiver first = createChannel("here", ChannelType.WEBHOOK);
     openAlerts();
     deliverUntil(() -> first.acceptedBodies().size() == 1);
-    await(() -> !alerts.open().getFirst().told().isEmpty());
+    await(() -> !alerts.open().getFirst().deliveries().isEmpty());
 
     Receiver second = createChannel("here", ChannelType.WEBHOOK);
     deliverUntil(() -> second.acceptedBodies().size() == 1);
 
     channels.save("here", new ChannelForm(null, null, "key", null, null, null), ANN);
     assertThat(findChannel("here").shown()).isEqualTo(second.address().replace("/alerts", ""));
-    assertThat(alerts.open().getFirst().told()).hasSize(1);
+    assertThat(alerts.open().getFirst().deliveries()).hasSize(1);
   }
 
   @Test
@@ -650,7 +655,7 @@ class NotificationDispatcherIT {
         .contains("Test notification sent by ann");
   }
 
-  /** Whoever keeps alerts until they are over would keep it for ever. */
+  /** A receiver that keeps alerts until they are resolved would otherwise keep it forever. */
   @Test
   void testNotificationResolvesItself() {
     Receiver receiver = createChannel("here", ChannelType.WEBHOOK);
@@ -685,7 +690,7 @@ class NotificationDispatcherIT {
     openAlerts(cluster, "primary-lost");
   }
 
-  /** So long ago that nobody waits for others to tell it with. */
+  /** Opens backdated alerts, so that their grouping delay has already passed. */
   private void openAlerts(String cluster, String... kinds) throws SQLException {
     AlertMatch alertMatch = new AlertMatch(cluster, cluster, null, List.of(), "lost");
     alerts.applyChanges(

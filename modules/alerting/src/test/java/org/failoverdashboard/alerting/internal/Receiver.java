@@ -27,7 +27,7 @@ import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.jspecify.annotations.Nullable;
 
-/** Takes what is posted to it, and answers 200 or whatever it is told to. */
+/** An HTTP server that records POST requests and responds with 200 or a configured status. */
 final class Receiver implements AutoCloseable {
   private static final int OK = 200;
   private static final int BAD_REQUEST = 400;
@@ -97,12 +97,12 @@ final class Receiver implements AutoCloseable {
     return acceptedBodies;
   }
 
-  /** How often somebody wanted it to take something. */
+  /** Returns the number of requests received. */
   int requestCount() {
     return requestCount.get();
   }
 
-  /** Asks whoever comes to leave it alone for so long: the header {@code Retry-After}. */
+  /** Sets the {@code Retry-After} header of the responses. */
   void setRetryAfter(@Nullable String value) {
     retryAfter = value;
   }
@@ -120,7 +120,7 @@ final class Receiver implements AutoCloseable {
     rejectedText = text;
   }
 
-  /** Answers nobody until {@link #resume}. */
+  /** Blocks all responses until {@link #resume}. */
   void hang() {
     responseGate = new CountDownLatch(1);
   }

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("alerts")
 class StoredAlertsIT {
-  private static final Actor INSTANCE_ACTOR = Actor.observer("one");
+  private static final Actor INSTANCE_ACTOR = Actor.instance("one");
   private static final Actor ANN = Actor.user("ann");
   private static final AlertChange LAG_OPENED =
       new AlertChange.Opened(

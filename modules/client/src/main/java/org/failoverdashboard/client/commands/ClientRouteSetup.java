@@ -83,7 +83,7 @@ final class ClientRouteSetup {
                 () -> declareAddress(session, cluster, wanted)));
   }
 
-  /** Returns the steps that let the operator move the clients away from Patroni. */
+  /** Returns the steps that let the operator stop routing clients through Patroni. */
   List<PlanStep> takeoverSteps(ClientSession session, String cluster) {
     List<PlanStep> steps = new ArrayList<>(portSteps(session, cluster));
     steps.addAll(addressSteps(session, cluster));

@@ -10,7 +10,7 @@ public record Actor(String kind, String name) {
     return new Actor("person", name);
   }
 
-  public static Actor observer(String name) {
+  public static Actor instance(String name) {
     return new Actor("observer", name);
   }
 

@@ -9,8 +9,9 @@ import java.util.stream.Stream;
  * Formats and recognizes a {@code synchronous_standby_names} value that Failover Dashboard
  * maintains.
  *
- * <p>The list ends with a marker that matches no standby. It tells a managed list from a user's. An
- * earlier release counts it as an unreachable standby, and so claims no lossless failover.
+ * <p>The list ends with a marker that matches no standby. It distinguishes a managed list from a
+ * user's. An earlier release counts it as an unreachable standby, and so claims no lossless
+ * failover.
  */
 public final class ManagedStandbyNames {
   public static final String MARKER = "failover-dashboard: managed";

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * replace_auto_config_value}). An earlier {@code log_min_messages} thus hides the new value.
  */
 public final class MutedReload {
-  /** The spelling tells the entry of an interrupted change from one of a user. */
+  /** The spelling distinguishes an entry left by an interrupted change from a user's entry. */
   public static final String MUTED_LEVEL = "FaTaL";
 
   /** Keeps the session's statements, their parameters and their errors out of the log. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param candidates in promotion order, with the ineligible ones last
  * @param loss the possible data loss of promoting the first candidate; null without a candidate
  * @param vetoes the vetoes of all guards, even if an earlier rule matched
- * @param lifted the vetoes that an operator overrode
+ * @param overridden the vetoes that an operator overrode
  * @param expectedOutage how long a switchover would stop writes; null if there is no prediction
  */
 public record Decision(
@@ -41,9 +41,9 @@ public record Decision(
       List<PromotionCandidate> candidates,
       @Nullable DataLoss loss,
       List<GuardVeto> vetoes,
-      List<GuardVeto> lifted,
+      List<GuardVeto> overridden,
       List<InstanceVote> votes) {
-    this(rule, outcome, reason, subject, candidates, loss, vetoes, lifted, votes, null);
+    this(rule, outcome, reason, subject, candidates, loss, vetoes, overridden, votes, null);
   }
 
   public Decision {

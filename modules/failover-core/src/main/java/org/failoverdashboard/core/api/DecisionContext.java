@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param failoverRunning whether a failover of this cluster is in progress
  * @param sinceStart how long this instance has been monitoring
  * @param sinceLastFailover the time since the last failover ended; null if there was none
- * @param storm the mass failure that tripped the circuit breaker; null if it is not tripped
- * @param order the manual failover request to evaluate; null if there is none
+ * @param massFailure the mass failure that tripped the circuit breaker; null if it is not tripped
+ * @param request the manual failover request to evaluate; null if there is none
  * @param unfenced the former primaries that accept writes and could not be fenced
- * @param electors how many instances can still vote after others were lost with the primary's
- *     region; null if all are expected to vote
+ * @param voters how many instances can still vote after others were lost with the primary's region;
+ *     null if all are expected to vote
  * @param hooks null if no fence command or hook is configured
  */
 public record DecisionContext(
@@ -27,10 +27,10 @@ public record DecisionContext(
     boolean failoverRunning,
     Duration sinceStart,
     @Nullable Duration sinceLastFailover,
-    @JsonProperty("storm") @Nullable MassFailure storm,
-    @JsonProperty("order") @Nullable ManualFailoverRequest order,
+    @JsonProperty("storm") @Nullable MassFailure massFailure,
+    @JsonProperty("order") @Nullable ManualFailoverRequest request,
     List<Unfenced> unfenced,
-    @JsonProperty("electors") @Nullable Integer electors,
+    @JsonProperty("electors") @Nullable Integer voters,
     @Nullable HookStatus hooks) {
   public DecisionContext {
     unfenced = List.copyOf(unfenced);
@@ -64,12 +64,12 @@ public record DecisionContext(
 
   /** Returns the number of votes required: the policy's value, capped at the remaining voters. */
   public int requiredVotes(int instanceCount) {
-    return electors == null ? instanceCount : Math.min(instanceCount, electors);
+    return voters == null ? instanceCount : Math.min(instanceCount, voters);
   }
 
   /** Returns a copy with a manual failover request. */
   public DecisionContext withRequest(ManualFailoverRequest request) {
-    return copyWith(leading, controlDatabaseUp, failoverRunning, storm, request, electors);
+    return copyWith(leading, controlDatabaseUp, failoverRunning, massFailure, request, voters);
   }
 
   /** Returns a copy in which the given time has passed. */
@@ -80,35 +80,35 @@ public record DecisionContext(
         failoverRunning,
         sinceStart.plus(time),
         sinceLastFailover == null ? null : sinceLastFailover.plus(time),
-        storm,
-        order,
+        massFailure,
+        request,
         unfenced,
-        electors,
+        voters,
         hooks);
   }
 
   /** Returns a copy in which this instance is the leader, for dry runs. */
   public DecisionContext ifLeading() {
-    return copyWith(true, controlDatabaseUp, failoverRunning, storm, order, electors);
+    return copyWith(true, controlDatabaseUp, failoverRunning, massFailure, request, voters);
   }
 
   /** Returns a copy in which the control database is unavailable. */
   public DecisionContext ifControlDatabaseLost() {
-    return copyWith(leading, false, failoverRunning, storm, order, electors);
+    return copyWith(leading, false, failoverRunning, massFailure, request, voters);
   }
 
-  DecisionContext withElectors(int count) {
-    return copyWith(leading, controlDatabaseUp, failoverRunning, storm, order, count);
+  DecisionContext withVoters(int count) {
+    return copyWith(leading, controlDatabaseUp, failoverRunning, massFailure, request, count);
   }
 
   /** Returns a copy in which no failover is in progress. */
   public DecisionContext withoutRunningFailover() {
-    return copyWith(leading, controlDatabaseUp, false, storm, order, electors);
+    return copyWith(leading, controlDatabaseUp, false, massFailure, request, voters);
   }
 
   /** Returns a copy with the given mass failure; null for none. */
   public DecisionContext withMassFailure(@Nullable MassFailure massFailure) {
-    return copyWith(leading, controlDatabaseUp, failoverRunning, massFailure, order, electors);
+    return copyWith(leading, controlDatabaseUp, failoverRunning, massFailure, request, voters);
   }
 
   private DecisionContext copyWith(

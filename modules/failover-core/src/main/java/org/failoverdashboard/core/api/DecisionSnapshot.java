@@ -161,7 +161,7 @@ public record DecisionSnapshot(
             evidence + SuccessorDetector.whyNoSuccessor(observations));
     List<InstanceVote> agreeingVotes =
         votes.stream()
-            .map(vote -> new InstanceVote(vote.observer(), Diagnosis.Kind.PRIMARY_DEAD))
+            .map(vote -> new InstanceVote(vote.instance(), Diagnosis.Kind.PRIMARY_DEAD))
             .toList();
     return new DecisionSnapshot(
         observations,

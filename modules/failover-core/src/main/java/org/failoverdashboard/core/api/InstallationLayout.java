@@ -40,13 +40,13 @@ public record InstallationLayout(
   public DecisionSnapshot withoutRegion(DecisionSnapshot snapshot, String region) {
     List<InstanceVote> votes =
         snapshot.votes().stream()
-            .filter(it -> !region.equals(instanceRegions.get(it.observer())))
+            .filter(it -> !region.equals(instanceRegions.get(it.instance())))
             .toList();
     DecisionContext context = snapshot.circumstances();
     if (instanceRegions.containsValue(region)
         && snapshot.primary().filter(it -> it.node().region().equals(region)).isPresent()) {
       // A real failover does not wait for instances that were lost with the primary's region.
-      context = context.withElectors(Math.max(1, votes.size()));
+      context = context.withVoters(Math.max(1, votes.size()));
     }
     DecisionSnapshot remaining =
         new DecisionSnapshot(

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
 /** One instance's recent diagnosis of a cluster. */
-public record InstanceVote(@JsonProperty("observer") String observer, Diagnosis.Kind diagnosis) {
+public record InstanceVote(@JsonProperty("observer") String instance, Diagnosis.Kind diagnosis) {
   /** Whether the instance has confirmed that the primary is down. */
   public boolean confirmsFailure() {
     return diagnosis == Diagnosis.Kind.PRIMARY_DEAD;

@@ -12,10 +12,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reason the reason that the operator entered
  * @param target the standby to promote; null for the best candidate
- * @param lifts the ids of the guards and rules to override, from {@link #OVERRIDABLE_GUARDS}
+ * @param overrides the ids of the guards and rules to override, from {@link #OVERRIDABLE_GUARDS}
  */
 public record ManualFailoverRequest(
-    Actor actor, String reason, @Nullable NodeId target, @JsonProperty("lifts") Set<String> lifts) {
+    Actor actor,
+    String reason,
+    @Nullable NodeId target,
+    @JsonProperty("lifts") Set<String> overrides) {
   /**
    * The guards and rules that a request can override. The others must be resolved instead:
    * competing primaries, a primary that accepts writes (use a switchover), a running failover, an
@@ -45,20 +48,20 @@ public record ManualFailoverRequest(
    * @throws IllegalArgumentException if an id cannot be overridden
    */
   public ManualFailoverRequest {
-    lifts = Set.copyOf(lifts);
-    if (!OVERRIDABLE_GUARDS.containsAll(lifts)) {
+    overrides = Set.copyOf(overrides);
+    if (!OVERRIDABLE_GUARDS.containsAll(overrides)) {
       throw new IllegalArgumentException(
-          "a request can override only " + OVERRIDABLE_GUARDS + ", not " + lifts);
+          "a request can override only " + OVERRIDABLE_GUARDS + ", not " + overrides);
     }
   }
 
   /** Whether this request overrides the given guard or rule. */
-  public boolean lifts(String id) {
-    return AUTOMATIC_ONLY_GUARDS.contains(id) || lifts.contains(id);
+  public boolean overrides(String id) {
+    return AUTOMATIC_ONLY_GUARDS.contains(id) || overrides.contains(id);
   }
 
   /** Whether the request is present and overrides the given guard or rule. */
   public static boolean isOverridden(@Nullable ManualFailoverRequest failoverRequest, String id) {
-    return failoverRequest != null && failoverRequest.lifts(id);
+    return failoverRequest != null && failoverRequest.overrides(id);
   }
 }

@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
  * @param id the id of the guard, rule or check
  * @param reason the explanation for users
  * @param remedy how to resolve it; null if there is nothing to add
- * @param lift the override to request, from {@link ManualFailoverRequest#OVERRIDABLE_GUARDS}; null
- *     if there is none
+ * @param override the override to request, from {@link ManualFailoverRequest#OVERRIDABLE_GUARDS};
+ *     null if there is none
  * @param risk the risk of the override; null if there is no override
- * @param acts alternative actions, best first
+ * @param actions alternative actions, best first
  */
 public record OperationBlocker(
     String id,
     String reason,
     @Nullable String remedy,
-    @JsonProperty("lift") @Nullable String lift,
+    @JsonProperty("lift") @Nullable String override,
     @Nullable String risk,
-    @JsonProperty("acts") List<SuggestedAction> acts) {
+    @JsonProperty("acts") List<SuggestedAction> actions) {
 
   /** An action that an operator can take to resolve an obstacle. */
   public enum SuggestedAction {
@@ -39,6 +39,6 @@ public record OperationBlocker(
   }
 
   public OperationBlocker {
-    acts = List.copyOf(acts);
+    actions = List.copyOf(actions);
   }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param waited its synchronous commit settings
  * @param mayLive true unless the primary is proven to have stopped; clients may still be writing to
  *     it
- * @param order the manual failover request; null for an automatic failover
+ * @param request the manual failover request; null for an automatic failover
  * @param drawbacks most harmful first; not stored, but taken from the latest readiness checks
  */
 public record PreFailoverTopology(
@@ -32,7 +32,7 @@ public record PreFailoverTopology(
     int timeline,
     SynchronousCommitConfig waited,
     boolean mayLive,
-    @Nullable ManualFailoverRequest order,
+    @Nullable ManualFailoverRequest request,
     List<Drawback> drawbacks) {
   /** Creates a topology without drawbacks. */
   public PreFailoverTopology(
@@ -43,8 +43,8 @@ public record PreFailoverTopology(
       int timeline,
       SynchronousCommitConfig waited,
       boolean mayLive,
-      @Nullable ManualFailoverRequest order) {
-    this(cluster, oldPrimary, database, position, timeline, waited, mayLive, order, List.of());
+      @Nullable ManualFailoverRequest request) {
+    this(cluster, oldPrimary, database, position, timeline, waited, mayLive, request, List.of());
   }
 
   /** Creates a topology whose system identifier is unknown. */
@@ -81,13 +81,13 @@ public record PreFailoverTopology(
 
   public PreFailoverTopology withCluster(Cluster current) {
     return new PreFailoverTopology(
-        current, oldPrimary, database, position, timeline, waited, mayLive, order, drawbacks);
+        current, oldPrimary, database, position, timeline, waited, mayLive, request, drawbacks);
   }
 
   /** Returns a copy with a new value of {@link #mayLive}. */
   public PreFailoverTopology withMayLive(boolean mayBeAlive) {
     return new PreFailoverTopology(
-        cluster, oldPrimary, database, position, timeline, waited, mayBeAlive, order, drawbacks);
+        cluster, oldPrimary, database, position, timeline, waited, mayBeAlive, request, drawbacks);
   }
 
   /** Returns the former primary, unless it is unknown or in maintenance. */
@@ -102,11 +102,11 @@ public record PreFailoverTopology(
 
   /** Whether a manual request overrides the given guard or rule. */
   public boolean isOverridden(String id) {
-    return ManualFailoverRequest.isOverridden(order, id);
+    return ManualFailoverRequest.isOverridden(request, id);
   }
 
   public PreFailoverTopology withDrawbacks(List<Drawback> current) {
     return new PreFailoverTopology(
-        cluster, oldPrimary, database, position, timeline, waited, mayLive, order, current);
+        cluster, oldPrimary, database, position, timeline, waited, mayLive, request, current);
   }
 }

@@ -140,7 +140,7 @@ public record Readiness(
   }
 
   /** Returns whether the cluster is known to be monitored only. See {@link #isOurs} for changes. */
-  public boolean watchedOnly() {
+  public boolean monitorOnly() {
     return ownership == Ownership.FOREIGN;
   }
 

@@ -9,7 +9,8 @@ import org.failoverdashboard.core.api.TrackedDependent.DependentStatus;
 import org.failoverdashboard.core.api.TrackedDependent.Sighting;
 
 /**
- * One look at some kinds of dependents: the polls of load balancers, or the sessions on servers.
+ * One observation of some kinds of dependents: the polls of load balancers, or the sessions on
+ * servers.
  */
 public interface Survey {
 

@@ -145,7 +145,7 @@ public final class CandidateSelector {
   }
 
   private static boolean hasUnacceptedCollations(PreFailoverTopology topology, Node node) {
-    return !ManualFailoverRequest.isOverridden(topology.order(), Drawback.COLLATION_CHECK)
+    return !ManualFailoverRequest.isOverridden(topology.request(), Drawback.COLLATION_CHECK)
         && topology.drawbacks().stream()
             .anyMatch(
                 it -> it.node().equals(node.name()) && it.check().equals(Drawback.COLLATION_CHECK));
@@ -156,7 +156,7 @@ public final class CandidateSelector {
    * requested target.
    */
   private static boolean isRegionAllowed(PreFailoverTopology preFailoverTopology, Node node) {
-    ManualFailoverRequest failoverRequest = preFailoverTopology.order();
+    ManualFailoverRequest failoverRequest = preFailoverTopology.request();
     boolean isTarget = failoverRequest != null && node.id().equals(failoverRequest.target());
     return isTarget || isInPrimaryRegion(preFailoverTopology, node);
   }
@@ -202,7 +202,7 @@ public final class CandidateSelector {
 
   private static boolean matchesRequestedTarget(
       PreFailoverTopology preFailoverTopology, Node node) {
-    ManualFailoverRequest failoverRequest = preFailoverTopology.order();
+    ManualFailoverRequest failoverRequest = preFailoverTopology.request();
     return failoverRequest == null
         || failoverRequest.target() == null
         || failoverRequest.target().equals(node.id());

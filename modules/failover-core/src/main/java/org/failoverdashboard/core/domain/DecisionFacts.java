@@ -38,13 +38,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The values that the failover rules test, computed once per snapshot.
  *
- * @param electorate null if no primary is published
+ * @param topology null if no primary is published
  * @param candidates as last observed; positions are read again after the standbys are detached
  * @param loss the possible data loss of promoting the first candidate; null if none is eligible
  */
 public record DecisionFacts(
     DecisionSnapshot snapshot,
-    @Nullable PreFailoverTopology electorate,
+    @Nullable PreFailoverTopology topology,
     List<PromotionCandidate> candidates,
     @Nullable DataLoss loss,
     FailoverGuard.Vetoes guards,
@@ -80,7 +80,7 @@ public record DecisionFacts(
   }
 
   private static DecisionFacts of(DecisionSnapshot snapshot, FailoverGuard.Vetoes guards) {
-    return of(snapshot, guards, electorate(snapshot).orElse(null));
+    return of(snapshot, guards, topology(snapshot).orElse(null));
   }
 
   static DecisionFacts of(
@@ -113,7 +113,7 @@ public record DecisionFacts(
   /**
    * Returns the topology as of the primary's last observation; empty without a published primary.
    */
-  public static Optional<PreFailoverTopology> electorate(DecisionSnapshot snapshot) {
+  public static Optional<PreFailoverTopology> topology(DecisionSnapshot snapshot) {
     return snapshot
         .primary()
         .map(primary ->
@@ -189,7 +189,7 @@ public record DecisionFacts(
         state.timeline(),
         config,
         mayLive(snapshot.observations(), snapshot.diagnosis()),
-        snapshot.circumstances().order());
+        snapshot.circumstances().request());
   }
 
   /** Returns the synchronous commit settings that a node in this state has as the primary. */
@@ -229,7 +229,7 @@ public record DecisionFacts(
         positions.stream().map(StandbyPosition::timeline).max(naturalOrder()).orElse(0),
         SynchronousCommitConfig.UNKNOWN,
         mayLive(snapshot.observations(), snapshot.diagnosis()),
-        snapshot.circumstances().order());
+        snapshot.circumstances().request());
   }
 
   /** Whether the primary may still be running. A host that does not respond proves nothing. */
@@ -282,7 +282,7 @@ public record DecisionFacts(
   }
 
   @Nullable ManualFailoverRequest manualRequest() {
-    return context().order();
+    return context().request();
   }
 
   List<GuardVeto> vetoes() {
@@ -329,25 +329,25 @@ public record DecisionFacts(
   List<String> instancesReachingPrimary() {
     return snapshot.votes().stream()
         .filter(InstanceVote::reachesPrimary)
-        .map(InstanceVote::observer)
+        .map(InstanceVote::instance)
         .toList();
   }
 
   /** Returns the refusal caused by diverged timelines, if any. */
   Optional<FailoverRefusal> divergenceRefusal() {
-    return electorate == null
+    return topology == null
         ? Optional.empty()
         : TimelineDivergence.findDivergence(
-            electorate, standbyPositions(snapshot), snapshot.observations());
+            topology, standbyPositions(snapshot), snapshot.observations());
   }
 
   /** Returns the refusal caused by possible data loss, if any. */
   Optional<FailoverRefusal> lossRefusal() {
-    return electorate == null || loss == null
+    return topology == null || loss == null
         ? Optional.empty()
         : DataLossEstimator.refused(
             loss,
-            context().hookStatus().canFence() ? electorate.withMayLive(false) : electorate,
+            context().hookStatus().canFence() ? topology.withMayLive(false) : topology,
             policy());
   }
 

@@ -113,7 +113,7 @@ public final class EmergencyRules {
   /** Describes a node other than the candidate that has taken the primary's place. */
   public static Optional<String> otherPromotion(
       DecisionSnapshot snapshot, @Nullable NodeId candidate) {
-    int timeline = DecisionFacts.electorate(snapshot).map(PreFailoverTopology::timeline).orElse(0);
+    int timeline = DecisionFacts.topology(snapshot).map(PreFailoverTopology::timeline).orElse(0);
     return snapshot.observations().others().stream()
         .filter(node -> !node.node().id().equals(candidate))
         .filter(node ->
@@ -137,27 +137,27 @@ public final class EmergencyRules {
     // A failover that this instance claimed just as the control database failed cannot continue.
     DecisionSnapshot idle = snapshot.withContext(snapshot.circumstances().withoutRunningFailover());
     while (true) {
-      Set<String> lifts = new HashSet<>(request.lifts());
+      Set<String> overrides = new HashSet<>(request.overrides());
       risks.keySet().stream()
           .filter(ManualFailoverRequest.OVERRIDABLE_GUARDS::contains)
-          .forEach(lifts::add);
+          .forEach(overrides::add);
       DecisionFacts facts =
           facts(
               idle.withRequest(
                   new ManualFailoverRequest(
-                      request.actor(), request.reason(), request.target(), lifts)),
+                      request.actor(), request.reason(), request.target(), overrides)),
               risks.keySet());
       Decision decision = RuleTable.decide(facts);
       int known = risks.size();
       for (OperationBlocker blocker : OperationBlockers.of(decision)) {
-        String id = Objects.requireNonNullElse(blocker.lift(), blocker.id());
+        String id = Objects.requireNonNullElse(blocker.override(), blocker.id());
         if (OVERRIDES.contains(id)) {
           risks.putIfAbsent(id, blocker.reason());
         }
       }
       if (risks.size() == known) {
         risks.putAll(furtherRisks(snapshot.observations(), decision, detachedHere));
-        return new Plan(decision, Objects.requireNonNull(facts.electorate()), risks);
+        return new Plan(decision, Objects.requireNonNull(facts.topology()), risks);
       }
     }
   }
@@ -165,13 +165,15 @@ public final class EmergencyRules {
   private static DecisionFacts facts(DecisionSnapshot snapshot, Set<String> accepted) {
     FailoverGuard.Vetoes vetoes = FailoverGuard.vetoes(snapshot);
     List<GuardVeto> standing = new ArrayList<>();
-    List<GuardVeto> lifted = new ArrayList<>(vetoes.overridden());
+    List<GuardVeto> overridden = new ArrayList<>(vetoes.overridden());
     for (GuardVeto veto : vetoes.standing()) {
-      (WAIVED_GUARDS.contains(veto.guard()) || accepted.contains(veto.guard()) ? lifted : standing)
+      (WAIVED_GUARDS.contains(veto.guard()) || accepted.contains(veto.guard())
+              ? overridden
+              : standing)
           .add(veto);
     }
     return DecisionFacts.of(
-        snapshot, new FailoverGuard.Vetoes(standing, lifted), topology(snapshot));
+        snapshot, new FailoverGuard.Vetoes(standing, overridden), topology(snapshot));
   }
 
   /**
@@ -180,7 +182,7 @@ public final class EmergencyRules {
    * and reads every standby.
    */
   private static PreFailoverTopology topology(DecisionSnapshot snapshot) {
-    PreFailoverTopology seen = DecisionFacts.electorate(snapshot).orElseThrow();
+    PreFailoverTopology seen = DecisionFacts.topology(snapshot).orElseThrow();
     SynchronousCommitConfig config = seen.waited();
     boolean current =
         !seen.mayLive()
@@ -203,7 +205,7 @@ public final class EmergencyRules {
             config.names(),
             config.exempt()),
         seen.mayLive(),
-        seen.order(),
+        seen.request(),
         seen.drawbacks());
   }
 

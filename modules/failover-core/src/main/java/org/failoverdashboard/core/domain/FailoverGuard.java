@@ -111,7 +111,7 @@ public enum FailoverGuard {
         int requiredVotes = context(snapshot).requiredVotes(policy(snapshot).observersRequired());
         boolean votesRequired =
             !ManualFailoverRequest.isOverridden(
-                context(snapshot).order(), DecisionFacts.NOT_PROVED_RULE);
+                context(snapshot).request(), DecisionFacts.NOT_PROVED_RULE);
         return votesRequired && agreeingVotes < requiredVotes
             ? "%d of %d required instances confirm that the primary has failed"
                 .formatted(agreeingVotes, requiredVotes)
@@ -123,7 +123,7 @@ public enum FailoverGuard {
   CIRCUIT_BREAKER(
       "release the mass-failover circuit breaker, or fail over manually",
       snapshot -> {
-        MassFailure massFailure = context(snapshot).storm();
+        MassFailure massFailure = context(snapshot).massFailure();
         return massFailure == null || DecisionFacts.isConfirmedLossless(snapshot)
             ? null
             : massFailure.describe();
@@ -172,7 +172,7 @@ public enum FailoverGuard {
 
   /** Evaluates all guards, whether or not the primary is down. */
   static Vetoes vetoes(DecisionSnapshot snapshot) {
-    ManualFailoverRequest failoverRequest = context(snapshot).order();
+    ManualFailoverRequest failoverRequest = context(snapshot).request();
     Map<Boolean, List<GuardVeto>> byOverridden =
         Arrays.stream(values())
             .flatMap(guard -> guard.veto(snapshot))

@@ -176,7 +176,7 @@ public final class OperationBlockers {
                 onlyVetoes
                     ? Stream.empty()
                     : Stream.concat(collation.stream(), Stream.of(ruleBlocker)).distinct(),
-                onlyVetoes || ruleBlocker.lift() != null ? vetoBlockers : Stream.empty())
+                onlyVetoes || ruleBlocker.override() != null ? vetoBlockers : Stream.empty())
             .toList();
       }
     };

@@ -65,7 +65,7 @@ public final class ReadinessRules {
             .toList();
     return new DecisionFacts(
         detachableSnapshot,
-        facts.electorate(),
+        facts.topology(),
         candidates,
         facts.loss(),
         facts.guards(),
@@ -106,7 +106,7 @@ public final class ReadinessRules {
     if (!decision.outcome().changesServers() || readiness.isOurs()) {
       return decision;
     }
-    if (!readiness.watchedOnly()) {
+    if (!readiness.monitorOnly()) {
       return refuse(
           decision,
           "ownership-unchecked",
@@ -242,7 +242,7 @@ public final class ReadinessRules {
         readiness,
         severity ->
             severity == Severity.FORBIDS_BOTH
-                || (readiness.watchedOnly() && severity.forbidsFailover()));
+                || (readiness.monitorOnly() && severity.forbidsFailover()));
   }
 
   /** Converts the cluster-wide findings of that severity to vetoes. */

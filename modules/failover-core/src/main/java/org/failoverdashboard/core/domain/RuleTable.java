@@ -585,7 +585,7 @@ public final class RuleTable {
         + ", so the problem is its connection to instance "
         + facts.snapshot().votes().stream()
             .filter(vote -> !vote.reachesPrimary())
-            .map(InstanceVote::observer)
+            .map(InstanceVote::instance)
             .collect(Collectors.joining(", "));
   }
 

@@ -60,10 +60,10 @@ public final class TimelineDivergence {
 
   /** An operator who names the node to promote has chosen its history. */
   static boolean hasRequestedTarget(PreFailoverTopology preFailoverTopology) {
-    ManualFailoverRequest failoverRequest = preFailoverTopology.order();
+    ManualFailoverRequest failoverRequest = preFailoverTopology.request();
     return failoverRequest != null
         && failoverRequest.target() != null
-        && failoverRequest.lifts(COMPETING_HISTORIES_RULE);
+        && failoverRequest.overrides(COMPETING_HISTORIES_RULE);
   }
 
   /** Such a standby has only requested the primary's timeline, and is still on an earlier one. */

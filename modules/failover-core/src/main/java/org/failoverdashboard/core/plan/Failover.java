@@ -69,12 +69,12 @@ public final class Failover {
     this.advisor = failoverAdvisor;
     this.timeouts = stepTimeouts;
     this.time = time;
-    this.primaryMayHaveRun = claim.electorate().mayLive();
+    this.primaryMayHaveRun = claim.topology().mayLive();
     this.stepAuthorizer =
         new StepAuthorizer(claim, failoverLog, listener, time, stepTimeouts.intent());
     this.formerPrimaryFencer =
         new FormerPrimaryFencer(
-            claim.electorate(), nodeOperations, parallelExecutor, stepAuthorizer, time);
+            claim.topology(), nodeOperations, parallelExecutor, stepAuthorizer, time);
     this.firstWriteCheck =
         new FirstWriteCheck(
             claim,
@@ -133,7 +133,7 @@ public final class Failover {
    * Notes that the former primary may have run after the original claim, even if it is dead now.
    */
   public Failover continuing(FailoverClaim original) {
-    primaryMayHaveRun |= original.electorate().mayLive();
+    primaryMayHaveRun |= original.topology().mayLive();
     return this;
   }
 
@@ -446,7 +446,7 @@ public final class Failover {
 
   /** Whether the former primary returned during or before this attempt. */
   private boolean isOldPrimaryBack() {
-    boolean primaryWasDead = topology().order() == null && !topology().mayLive();
+    boolean primaryWasDead = topology().request() == null && !topology().mayLive();
     return formerPrimaryFencer.wasFencedAfterReturn()
         || (primaryWasDead && formerPrimaryFencer.isFenced());
   }
@@ -608,6 +608,6 @@ public final class Failover {
   }
 
   private PreFailoverTopology topology() {
-    return claim.electorate();
+    return claim.topology();
   }
 }

@@ -24,7 +24,7 @@ public record FailoverClaim(
     UUID id,
     UUID incident,
     long term,
-    PreFailoverTopology electorate,
+    PreFailoverTopology topology,
     long token,
     @Nullable NodeId target) {
 
@@ -36,13 +36,13 @@ public record FailoverClaim(
 
   /** Returns a copy in which these nodes are in maintenance. */
   public FailoverClaim withMaintenance(Set<NodeId> nodes) {
-    return new FailoverClaim(id, incident, term, electorate.withMaintenance(nodes), token, target);
+    return new FailoverClaim(id, incident, term, topology.withMaintenance(nodes), token, target);
   }
 
   /** Returns a copy in which exactly these regions are closed. */
   public FailoverClaim withClosedRegions(Set<String> regions) {
     return new FailoverClaim(
-        id, incident, term, electorate.withClosedRegions(regions), token, target);
+        id, incident, term, topology.withClosedRegions(regions), token, target);
   }
 
   /**
@@ -50,11 +50,10 @@ public record FailoverClaim(
    * switchover started.
    */
   public FailoverClaim withPrimaryMayLive(boolean mayBeAlive) {
-    return new FailoverClaim(id, incident, term, electorate.withMayLive(mayBeAlive), token, target);
+    return new FailoverClaim(id, incident, term, topology.withMayLive(mayBeAlive), token, target);
   }
 
   public FailoverClaim withDrawbacks(List<Drawback> drawbacks) {
-    return new FailoverClaim(
-        id, incident, term, electorate.withDrawbacks(drawbacks), token, target);
+    return new FailoverClaim(id, incident, term, topology.withDrawbacks(drawbacks), token, target);
   }
 }

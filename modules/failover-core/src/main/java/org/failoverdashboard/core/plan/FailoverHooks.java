@@ -47,7 +47,7 @@ final class FailoverHooks {
       StepAuthorizer authorizer,
       FormerPrimaryFencer sqlFencer) {
     this.claim = claim;
-    this.topology = claim.electorate();
+    this.topology = claim.topology();
     this.advisor = advisor;
     this.authorizer = authorizer;
     this.sqlFencer = sqlFencer;
@@ -201,6 +201,6 @@ final class FailoverHooks {
     if (claim.target() != null) {
       return "switchover";
     }
-    return topology.order() == null ? "failover" : "manual-failover";
+    return topology.request() == null ? "failover" : "manual-failover";
   }
 }

@@ -74,7 +74,7 @@ final class FailoverStandbys {
     this.authorizer = stepAuthorizer;
     this.listener = listener;
     this.timeouts = stepTimeouts;
-    this.promotedTimeline = claim.electorate().timeline() + 1;
+    this.promotedTimeline = claim.topology().timeline() + 1;
   }
 
   /** Uses upstreams that were queried while the claim was recorded, which saves a round trip. */
@@ -176,7 +176,7 @@ final class FailoverStandbys {
                 authorizer.runStep(
                     FailoverStep.DETACH,
                     node,
-                    () -> nodeOperations.pauseReplication(node, timeouts.cut())))
+                    () -> nodeOperations.pauseReplication(node, timeouts.detach())))
         .await()
         .forEach((node, standbyPosition) -> positions.put(node.id(), standbyPosition));
   }
@@ -419,7 +419,7 @@ final class FailoverStandbys {
   }
 
   private StandbyPosition detach(Node node) throws NodeOperationException, InterruptedException {
-    StandbyPosition position = nodeOperations.detach(node, timeouts.cut());
+    StandbyPosition position = nodeOperations.detach(node, timeouts.detach());
     if (excludedNodes.stream().anyMatch(excludedId -> streamsFrom(position, excludedId))) {
       throw new NodeOperationException(
           false, "%s still receives WAL from %s".formatted(node.name(), position.receivesFrom()));
@@ -494,6 +494,6 @@ final class FailoverStandbys {
   }
 
   PreFailoverTopology topology() {
-    return claim.electorate();
+    return claim.topology();
   }
 }

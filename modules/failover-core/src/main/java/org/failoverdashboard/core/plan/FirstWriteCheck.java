@@ -91,7 +91,7 @@ final class FirstWriteCheck {
 
   private boolean isCommitAcknowledged(Node primary, Collection<Node> standbys)
       throws InterruptedException {
-    if (!DataLossEstimator.hasCommitQuorum(claim.electorate(), primary, standbys)) {
+    if (!DataLossEstimator.hasCommitQuorum(claim.topology(), primary, standbys)) {
       return false;
     }
     try {

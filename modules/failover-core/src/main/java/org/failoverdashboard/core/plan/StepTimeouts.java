@@ -9,7 +9,7 @@ import java.time.Duration;
  *     have lost the lease
  */
 public record StepTimeouts(
-    Duration intent, Duration cut, Duration promote, Duration prove, Duration follow) {
+    Duration intent, Duration detach, Duration promote, Duration prove, Duration follow) {
   public static final StepTimeouts DEFAULT =
       new StepTimeouts(
           Duration.ofSeconds(1),

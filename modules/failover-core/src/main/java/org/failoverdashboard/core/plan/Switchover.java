@@ -476,6 +476,6 @@ public final class Switchover {
   }
 
   private PreFailoverTopology topology() {
-    return claim.electorate();
+    return claim.topology();
   }
 }

@@ -69,7 +69,7 @@ final class ArchiveChecks {
       Function<ArchiveGap, Optional<ArchiveGap>> selector,
       Function<ArchiveGap, String> value) {
     Optional<Node> primary = context.snapshot().primary().map(NodeObservations::node);
-    return context.equipment().archiveGaps().stream()
+    return context.deployment().archiveGaps().stream()
         .flatMap(gap -> selector.apply(gap).stream())
         .map(gap -> new Hit(primary, gap.files(), value.apply(gap)));
   }

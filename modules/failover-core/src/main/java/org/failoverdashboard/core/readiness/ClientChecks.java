@@ -116,7 +116,7 @@ final class ClientChecks {
               Severity.WORTH_KNOWING,
               "a load balancer polls some nodes for writes, but not a promotable one",
               context ->
-                  context.equipment().clientProblems().stream()
+                  context.deployment().clientProblems().stream()
                       .filter(problem -> problem.cause() == Cause.LOAD_BALANCER_INCOMPLETE)
                       .map(problem ->
                           new ReadinessCheck.Hit(
@@ -129,7 +129,7 @@ final class ClientChecks {
   /** Each standby gets a finding, so that the plan of a switchover to it shows the finding. */
   private static Stream<ReadinessCheck.Hit> findIgnoredLoadBalancers(ReadinessContext context) {
     return HbaRules.summarize(
-            context.equipment().clientProblems().stream()
+            context.deployment().clientProblems().stream()
                 .filter(problem -> problem.cause() == Cause.LOAD_BALANCER_IGNORED)
                 .map(ClientProblem::subject))
         .flatMap(clients ->
@@ -150,7 +150,7 @@ final class ClientChecks {
         severity,
         condition,
         context ->
-            context.equipment().clientProblems().stream()
+            context.deployment().clientProblems().stream()
                 .filter(problem -> problem.cause() == cause)
                 .map(
                     problem -> ReadinessCheck.Hit.clusterWide(problem.subject(), problem.detail())),

@@ -27,7 +27,7 @@ final class CloudNativePgChecks {
               "CloudNativePG manages the cluster, and its resource is not configured",
               context ->
                   context
-                      .acts()
+                      .ownership()
                       .otherManagers()
                       .filter(
                           fact -> fact.name().equals(FailoverManager.CLOUDNATIVEPG.displayName()))
@@ -58,7 +58,7 @@ final class CloudNativePgChecks {
   private CloudNativePgChecks() {}
 
   private static Stream<ManagerStatus> managerStatus(ReadinessContext context) {
-    return Stream.ofNullable(context.acts().patroni())
+    return Stream.ofNullable(context.ownership().patroni())
         .filter(it -> it.manager() == FailoverManager.CLOUDNATIVEPG);
   }
 }

@@ -78,7 +78,7 @@ final class DependentChecks {
   private DependentChecks() {}
 
   private static Stream<Dependent> withStatus(ReadinessContext context, DependentStatus status) {
-    return context.equipment().dependents().stream()
+    return context.deployment().dependents().stream()
         .filter(it -> it.status() == status)
         .map(TrackedDependent::dependent);
   }

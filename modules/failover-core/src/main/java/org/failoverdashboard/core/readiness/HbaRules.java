@@ -101,7 +101,7 @@ final class HbaRules {
   private static Stream<Dependent> clients(ReadinessContext context) {
     return Stream.concat(
             connected(context),
-            context.equipment().dependents().stream()
+            context.deployment().dependents().stream()
                 .map(TrackedDependent::dependent)
                 .filter(it -> !DependentChecks.isRejectedByPrimary(context, it)))
         .distinct();

@@ -28,7 +28,7 @@ final class HookChecks {
                           hooks.hasFence()
                               && !hooks.hasFenceTest()
                               && context.cluster().nodes().size() > 1
-                              && !context.acts().isMonitorOnly())
+                              && !context.ownership().isMonitorOnly())
                       .map(_ -> ReadinessCheck.Hit.clusterWide("", "")),
               "The fence command is not tested, so an error would appear only during a failover.",
               "Set FAILOVER_FENCE_TEST_COMMAND to a command without effect, such as a power status query."));

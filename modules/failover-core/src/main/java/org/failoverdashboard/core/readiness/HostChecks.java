@@ -118,7 +118,7 @@ final class HostChecks {
 
   private static Function<ReadinessContext, Stream<Hit>> failedHostChecks(Subject... subjects) {
     return context ->
-        context.equipment().hostChecks().stream()
+        context.deployment().hostChecks().stream()
             .filter(check -> check.failed(subjects))
             .map(check ->
                 new Hit(context.cluster().node(check.node()), check.peer(), check.detail()));
@@ -133,7 +133,7 @@ final class HostChecks {
         .flatMap(candidate -> {
           String name = candidate.node().name();
           List<String> rejectedNodes =
-              context.equipment().hostChecks().stream()
+              context.deployment().hostChecks().stream()
                   .filter(
                       check -> check.failed(Subject.STREAMING_LOGIN) && check.peer().equals(name))
                   .map(HostCheck::node)

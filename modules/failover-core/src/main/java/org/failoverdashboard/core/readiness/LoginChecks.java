@@ -58,7 +58,7 @@ public final class LoginChecks {
 
   private static Status status(
       ReadinessContext context, ServerInspection standby, ServerInspection candidate) {
-    List<HostCheck> checks = context.equipment().hostChecks();
+    List<HostCheck> checks = context.deployment().hostChecks();
     // A preview has no tests at all, not even pending ones.
     boolean assumed = checks.isEmpty() || repeatsCurrentLogin(context, standby, candidate);
     return HostCheck.streamingLogin(checks, standby.node(), candidate.node())

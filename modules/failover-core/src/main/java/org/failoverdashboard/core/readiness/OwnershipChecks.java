@@ -30,7 +30,7 @@ final class OwnershipChecks {
               MONITOR_ONLY_ID,
               FORBIDS_BOTH,
               "the role may not promote or repoint any server",
-              clusterWideIf(context -> context.acts().lacksPrivileges()),
+              clusterWideIf(context -> context.ownership().lacksPrivileges()),
               "This cluster is monitored only: Failover Dashboard has no privileges to"
                   + " change it.",
               "No action is needed if another system handles failover, as on a managed"
@@ -43,7 +43,7 @@ final class OwnershipChecks {
                   + " it over",
               context ->
                   context
-                      .acts()
+                      .ownership()
                       .otherManagers()
                       .map(fact ->
                           Hit.clusterWide(fact.name() + " (" + fact.value() + ")", fact.more())),
@@ -65,7 +65,7 @@ final class OwnershipChecks {
               "Patroni manages the cluster, and its REST API address is not configured",
               context ->
                   context
-                      .acts()
+                      .ownership()
                       .otherManagers()
                       .filter(fact -> fact.name().equals("Patroni"))
                       .map(fact -> Hit.clusterWide(context.cluster().name(), "")),
@@ -137,7 +137,7 @@ final class OwnershipChecks {
               WORTH_KNOWING,
               "a server has a role or an extension of Pgpool-II",
               context ->
-                  context.acts().servers().stream()
+                  context.ownership().servers().stream()
                       .flatMap(server -> server.all(ServerInspection.Kind.PGPOOL))
                       .limit(1)
                       .map(fact -> Hit.clusterWide(fact.name(), "")),
@@ -150,12 +150,12 @@ final class OwnershipChecks {
               FORBIDS_BOTH,
               "the servers carry the ownership marker of another installation",
               context ->
-                  context.acts().foreignMarker().stream()
+                  context.ownership().foreignMarker().stream()
                       .map(ownershipMarker ->
                           Hit.clusterWide(
                               ownershipMarker.installation()
                                   + ", instance "
-                                  + ownershipMarker.observer(),
+                                  + ownershipMarker.instance(),
                               context.cluster().name())),
               "This cluster is monitored only, because another installation of Failover"
                   + " Dashboard manages it: {name}.",
@@ -167,7 +167,7 @@ final class OwnershipChecks {
               TAKEN_OVER_ID,
               FORBIDS_BOTH,
               "the cluster was taken over from another installation a moment ago",
-              clusterWideIf(context -> context.acts().title().fresh()),
+              clusterWideIf(context -> context.ownership().title().fresh()),
               "This cluster was just taken over and is monitored only until the"
                   + " previous installation has had time to notice.",
               "Wait 90 seconds after the takeover."));
@@ -175,7 +175,7 @@ final class OwnershipChecks {
   private OwnershipChecks() {}
 
   static Stream<ManagerStatus> patroniStatus(ReadinessContext context) {
-    return Stream.ofNullable(context.acts().patroni())
+    return Stream.ofNullable(context.ownership().patroni())
         .filter(it -> it.manager() == FailoverManager.PATRONI);
   }
 

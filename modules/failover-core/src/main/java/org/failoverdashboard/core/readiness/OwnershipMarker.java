@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
  * @param cluster the cluster's id there; terms are comparable only within one id
  * @param taken the number of takeovers; the highest wins
  * @param term the term in which this server was published as primary
- * @param observer the instance that wrote the marker, for display
+ * @param instance the instance that wrote the marker, for display
  */
 public record OwnershipMarker(
-    UUID installation, UUID cluster, int taken, long term, String observer) {
+    UUID installation, UUID cluster, int taken, long term, String instance) {
   /** Sorts the effective marker last. */
   static final Comparator<OwnershipMarker> BY_RECENCY =
       Comparator.comparingInt(OwnershipMarker::taken)
@@ -41,7 +41,7 @@ public record OwnershipMarker(
   public String text() {
     return PREFIX
         + "%s, cluster %s, taken %d, term %d, by %s"
-            .formatted(installation, cluster, taken, term, observer);
+            .formatted(installation, cluster, taken, term, instance);
   }
 
   /** Parses a marker; empty for other text or an unknown format. */

@@ -156,7 +156,8 @@ final class PromotionChecks {
               FORBIDS_FAILOVER,
               "automatic failover is disabled in the policy",
               context ->
-                  context.cluster().policy().automaticFailover() || context.acts().isMonitorOnly()
+                  context.cluster().policy().automaticFailover()
+                          || context.ownership().isMonitorOnly()
                       ? Stream.empty()
                       : Stream.of(Hit.clusterWide("", "")),
               "Automatic failover is disabled.",

@@ -36,9 +36,9 @@ final class ProtectionChecks {
               context ->
                   context.snapshot().primary().stream()
                       .map(primary -> primary.node().region())
-                      .filter(region -> region.equals(context.equipment().controlRegion()))
+                      .filter(region -> region.equals(context.deployment().controlRegion()))
                       .map(region ->
-                          Hit.clusterWide(region, suggestControlRegion(context.equipment()))),
+                          Hit.clusterWide(region, suggestControlRegion(context.deployment()))),
               "If region {name} fails, this cluster's failover waits until the control database has a new primary."
                   + " That adds a few seconds in a group, and about 25 s with Patroni. If the control database has no standby"
                   + " elsewhere, no automatic failover can start.{value}",
@@ -60,7 +60,7 @@ final class ProtectionChecks {
                   context.cluster().policy().profile() == TimingProfile.FASTEST
                       && context.cluster().policy().automaticFailover()
                       && context.cluster().nodes().size() > 1
-                      && !context.acts().isMonitorOnly()),
+                      && !context.ownership().isMonitorOnly()),
               "With the fastest timing profile, a restart of the primary or a short network outage can trigger a failover.",
               "Set profile to balanced in the policy. It waits for the primary to return, and still fails over at once after a crash if no data can be lost."),
           new ReadinessCheck(
@@ -292,7 +292,7 @@ final class ProtectionChecks {
   }
 
   private static Stream<Hit> findUnadmittedInstances(ReadinessContext context) {
-    return context.equipment().peerViews().stream()
+    return context.deployment().peerViews().stream()
         .filter(peer -> peer.cluster().equals(context.cluster().id()))
         .flatMap(peer ->
             peer.unusable().stream()
@@ -301,6 +301,6 @@ final class ProtectionChecks {
                         .respondingServers()
                         .filter(server -> server.node().name().equals(failure.node()))
                         .map(server ->
-                            Hit.onServer(server, peer.observer(), failure.kind().description()))));
+                            Hit.onServer(server, peer.instance(), failure.kind().description()))));
   }
 }

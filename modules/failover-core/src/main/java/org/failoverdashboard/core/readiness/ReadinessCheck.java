@@ -135,7 +135,7 @@ record ReadinessCheck(
 
   /** A failover does not need the primary, so a problem there blocks only a switchover. */
   private Severity severityOf(ReadinessContext context, Hit hit) {
-    if (DataChecks.MONITOR_ONLY_IDS.contains(id) && context.acts().isMonitorOnly()) {
+    if (DataChecks.MONITOR_ONLY_IDS.contains(id) && context.ownership().isMonitorOnly()) {
       return Severity.WORTH_KNOWING;
     }
     boolean onPrimary =

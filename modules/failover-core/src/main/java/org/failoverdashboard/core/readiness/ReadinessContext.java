@@ -26,15 +26,15 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
  *
  * @param lost the decision if the primary failed now with automatic failover on, so that users see
  *     other blockers before they enable it
- * @param uncuttable the standbys that a failover could not detach
+ * @param undetachable the standbys that a failover could not detach
  * @param found the findings of the earlier checks
  */
 record ReadinessContext(
     DecisionSnapshot snapshot,
     Decision lost,
-    Set<NodeId> uncuttable,
-    DeploymentFacts equipment,
-    OwnershipResolver acts,
+    Set<NodeId> undetachable,
+    DeploymentFacts deployment,
+    OwnershipResolver ownership,
     List<Finding> found) {
 
   static ReadinessContext create(
@@ -64,13 +64,18 @@ record ReadinessContext(
   private ReadinessContext withoutStandbys(Set<NodeId> standbys) {
     Decision left = predictFailover(snapshot.without(standbys));
     return new ReadinessContext(
-        snapshot, left.bestCandidate().isPresent() ? left : lost, standbys, equipment, acts, found);
+        snapshot,
+        left.bestCandidate().isPresent() ? left : lost,
+        standbys,
+        deployment,
+        ownership,
+        found);
   }
 
   /** Adds findings for the next check to see. */
   ReadinessContext withFindings(List<Finding> newFindings) {
     List<Finding> allFindings = Stream.concat(found.stream(), newFindings.stream()).toList();
-    return new ReadinessContext(snapshot, lost, uncuttable, equipment, acts, allFindings);
+    return new ReadinessContext(snapshot, lost, undetachable, deployment, ownership, allFindings);
   }
 
   Cluster cluster() {
@@ -86,7 +91,7 @@ record ReadinessContext(
   }
 
   List<ServerInspection> servers() {
-    return acts.servers();
+    return ownership.servers();
   }
 
   Stream<ServerInspection> respondingServers() {
@@ -156,7 +161,7 @@ record ReadinessContext(
 
   /** Returns whether the standby cannot be detached, or an earlier check blocks its promotion. */
   boolean blocksPromotion(Node standby) {
-    return uncuttable.contains(standby.id())
+    return undetachable.contains(standby.id())
         || found.stream()
             .filter(finding -> finding.severity() == Severity.FORBIDS_BOTH)
             .anyMatch(finding -> standby.name().equals(finding.node()));
@@ -188,7 +193,7 @@ record ReadinessContext(
             .filter(
                 standby -> standby.firstFact(Kind.RECEIVER).isPresent() && !isCascading(standby))
             .toList();
-    boolean clusterManaged = primary().isPresent() && !acts.isMonitorOnly();
+    boolean clusterManaged = primary().isPresent() && !ownership.isMonitorOnly();
     return clusterManaged && directStandbys.size() == 1 && standbys().anyMatch(this::isCascading)
         ? Optional.of(directStandbys.getFirst())
         : Optional.empty();

@@ -130,7 +130,7 @@ public final class ReadinessTable {
 
   /** Returns false for a check that is left out because the cluster is only monitored. */
   static boolean applies(String id, ReadinessContext context) {
-    return !context.acts().isMonitorOnly()
+    return !context.ownership().isMonitorOnly()
         || CHECKS.stream()
             .filter(row -> row.id().equals(id))
             .allMatch(ReadinessTable::appliesToMonitorOnly);

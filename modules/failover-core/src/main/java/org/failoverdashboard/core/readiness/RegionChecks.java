@@ -61,7 +61,7 @@ final class RegionChecks {
   /** Returns the primary, if this installation would fail it over. */
   private static Stream<ServerInspection> managedPrimary(ReadinessContext context) {
     return context.primary().stream()
-        .filter(_ -> !context.acts().isMonitorOnly() && context.cluster().nodes().size() > 1);
+        .filter(_ -> !context.ownership().isMonitorOnly() && context.cluster().nodes().size() > 1);
   }
 
   private static List<String> regions(ReadinessContext context) {
@@ -70,7 +70,7 @@ final class RegionChecks {
 
   private static DecisionSnapshot simulateRegionLoss(ReadinessContext context, String region) {
     return RegionFailure.of(
-        context.equipment().layout(), context.snapshot().ifLeading().ifAutomatic(), region);
+        context.deployment().layout(), context.snapshot().ifLeading().ifAutomatic(), region);
   }
 
   private static Stream<Hit> findDataLossRisk(ReadinessContext context) {
@@ -119,8 +119,8 @@ final class RegionChecks {
     Cluster cluster = context.cluster();
     SynchronousQuorum quorum = cluster.quorum();
     return context.primary().stream()
-        .filter(
-            _ -> cluster.policy().managesSynchronousStandbys() && !context.acts().isMonitorOnly())
+        .filter(_ ->
+            cluster.policy().managesSynchronousStandbys() && !context.ownership().isMonitorOnly())
         .filter(_ -> !hasWaitingCommits(context))
         .filter(primary ->
             ManagedStandbyNames.isReplaceable(
@@ -151,7 +151,7 @@ final class RegionChecks {
           String standbyNames =
               FencingStandbyNames.withoutFence(
                   server.setting(SynchronousCommitFindings.STANDBY_NAMES_SETTING));
-          return !context.acts().isMonitorOnly()
+          return !context.ownership().isMonitorOnly()
               && !standbyNames.isBlank()
               && ManagedStandbyNames.isManaged(standbyNames) != managesStandbys;
         })

@@ -169,7 +169,7 @@ final class RejoinChecks {
               LONG_WAY_BACK,
               "a node has neither host access nor a rejoin command",
               context ->
-                  context.equipment().rejoins() || context.cluster().nodes().size() == 1
+                  context.deployment().rejoins() || context.cluster().nodes().size() == 1
                       ? Stream.empty()
                       : Stream.of(Hit.clusterWide("", "")),
               "A former primary must be rejoined as a standby manually.",
@@ -197,7 +197,7 @@ final class RejoinChecks {
             .orElse("");
     return "a full copy"
         + dataSizeText
-        + (context.equipment().stopsPrimary()
+        + (context.deployment().stopsPrimary()
             ? " after a failover, or after a switchover in which rejoin.sh cannot stop it"
             : " after a failover or switchover");
   }
@@ -207,7 +207,7 @@ final class RejoinChecks {
     List<ServerInspection> servers = context.respondingServers().filter(isAffected).toList();
     if (servers.isEmpty()
         || context.cluster().nodes().size() == 1
-        || context.acts().isMonitorOnly()) {
+        || context.ownership().isMonitorOnly()) {
       return Stream.empty();
     }
     String nodeNames =
@@ -225,7 +225,7 @@ final class RejoinChecks {
         "at least "
             + UnitFormat.bytes(server.numericValue("max_wal_size") << 20)
             + " if the disk has room.";
-    if (WalRetentionRules.isSetByUser(server) || !context.acts().isOwnedHere()) {
+    if (WalRetentionRules.isSetByUser(server) || !context.ownership().isOwnedHere()) {
       return "Set wal_keep_size on these nodes to " + minimumSizeText;
     }
     return server
@@ -239,7 +239,7 @@ final class RejoinChecks {
 
   private static Stream<Hit> findUncountedRejoins(ReadinessContext context) {
     ClusterObservations observations = context.snapshot().observations();
-    return !context.equipment().rejoins() || context.equipment().rejoinsByName()
+    return !context.deployment().rejoins() || context.deployment().rejoinsByName()
         ? Stream.empty()
         : observations.nodes().stream()
             .map(node ->

@@ -25,7 +25,7 @@ public final class ReplayChecks {
               Finding.Severity.WORTH_KNOWING,
               "a candidate, or a synchronous standby that it would need, has a lasting backlog of unreplayed WAL",
               context ->
-                  context.equipment().replayBacklogs().stream().flatMap(it -> hits(context, it)),
+                  context.deployment().replayBacklogs().stream().flatMap(it -> hits(context, it)),
               "{node} has {name} {value}.",
               "Remove the cause of the lag, which the cluster page names, or reduce the write load."));
 
@@ -75,7 +75,7 @@ public final class ReplayChecks {
   }
 
   private static boolean hasBacklog(ReadinessContext context, Node standby) {
-    return context.equipment().replayBacklogs().stream()
+    return context.deployment().replayBacklogs().stream()
         .anyMatch(it -> it.node().equals(standby.id()));
   }
 }

@@ -26,9 +26,9 @@ final class SafeguardChecks {
               Finding.Severity.WORTH_KNOWING,
               "the cluster has archived WAL before, and its primary is not configured to",
               context ->
-                  Safeguard.runningPrimary(context.cluster(), context.acts()).stream()
+                  Safeguard.runningPrimary(context.cluster(), context.ownership()).stream()
                       .filter(primary ->
-                          context.equipment().safeguards().contains(Safeguard.ARCHIVING)
+                          context.deployment().safeguards().contains(Safeguard.ARCHIVING)
                               && !primary.archives())
                       .map(primary ->
                           Hit.onServer(
@@ -43,18 +43,18 @@ final class SafeguardChecks {
   private SafeguardChecks() {}
 
   private static boolean expectsFailover(ReadinessContext context) {
-    return context.equipment().safeguards().contains(Safeguard.FAILOVER)
-        && !Safeguard.FAILOVER.isWaived(context.cluster(), context.acts())
+    return context.deployment().safeguards().contains(Safeguard.FAILOVER)
+        && !Safeguard.FAILOVER.isWaived(context.cluster(), context.ownership())
         && !context.cluster().paused();
   }
 
   private static Stream<String> monitorOnlyCauses(ReadinessContext context) {
     List<String> causes = new ArrayList<>();
-    context.acts().otherManagers().forEach(it -> causes.add(it.name() + " was detected"));
-    if (context.acts().foreignMarker().isPresent()) {
+    context.ownership().otherManagers().forEach(it -> causes.add(it.name() + " was detected"));
+    if (context.ownership().foreignMarker().isPresent()) {
       causes.add("another installation has taken it over");
     }
-    if (context.acts().lacksPrivileges()) {
+    if (context.ownership().lacksPrivileges()) {
       causes.add("the Failover Dashboard role has lost its privileges");
     }
     if (context.snapshot().diagnosis().kind() == Diagnosis.Kind.FOLLOWING

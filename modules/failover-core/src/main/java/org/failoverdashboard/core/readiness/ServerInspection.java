@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * The result of inspecting a server over a new connection.
  *
  * @param refusal why the connection or query failed; null on success
- * @param rights the privileges of the Failover Dashboard role
+ * @param privileges the privileges of the Failover Dashboard role
  * @param facts all other results, see {@link Fact}
  * @param configuration the settings to compare; null if they could not be read
  */
 public record ServerInspection(
     Node node,
     @Nullable Refusal refusal,
-    List<NodePrivilege> rights,
+    List<NodePrivilege> privileges,
     List<Fact> facts,
     LogicalSlotState logicalSlots,
     @Nullable ServerConfiguration configuration,
@@ -227,7 +227,7 @@ public record ServerInspection(
   }
 
   public ServerInspection {
-    rights = List.copyOf(rights);
+    privileges = List.copyOf(privileges);
     facts = List.copyOf(facts);
   }
 
@@ -236,7 +236,7 @@ public record ServerInspection(
     return new ServerInspection(
         node,
         refusal,
-        rights,
+        privileges,
         Stream.concat(facts.stream(), extraFacts.stream()).toList(),
         logicalSlots,
         configuration,
@@ -304,7 +304,7 @@ public record ServerInspection(
 
   /** Returns those of the given privileges that the role lacks. */
   Stream<NodePrivilege> missingPrivileges(String... required) {
-    return rights.stream()
+    return privileges.stream()
         .filter(right -> !right.given() && List.of(required).contains(right.right()));
   }
 

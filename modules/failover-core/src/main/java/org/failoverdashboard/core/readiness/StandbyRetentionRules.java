@@ -158,7 +158,7 @@ public final class StandbyRetentionRules {
     boolean slotMayBeDropped =
         policyLimitBytes > 0
             && !slotServer.hasActiveSlot(slot)
-            && !currentReadiness.watchedOnly()
+            && !currentReadiness.monitorOnly()
             && slotServer.missingPrivileges("keep-slots").findAny().isEmpty();
     return slotMayBeDropped && (serverLimit == null || policyLimitBytes < serverLimit.bytes())
         ? new SizeLimit("slot_limit_bytes", policyLimitBytes)

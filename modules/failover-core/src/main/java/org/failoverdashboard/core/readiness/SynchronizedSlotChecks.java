@@ -102,7 +102,7 @@ final class SynchronizedSlotChecks {
     ServerInspection primary = context.primary().orElse(null);
     if (primary == null
         || !context.cluster().policy().preserveLogicalSlots()
-        || context.acts().isMonitorOnly()) {
+        || context.ownership().isMonitorOnly()) {
       return Stream.empty();
     }
     String role = primary.firstFact(Kind.SERVER).map(ServerInspection.Fact::more).orElse("");
@@ -137,7 +137,7 @@ final class SynchronizedSlotChecks {
   private static boolean isAdvancedAutomatically(
       ReadinessContext context, ServerInspection primary, String slot) {
     boolean slotsMaintained =
-        !context.acts().isMonitorOnly()
+        !context.ownership().isMonitorOnly()
             && !context.cluster().paused()
             && !primary.node().maintenance()
             && primary.missingPrivileges("keep-slots").findAny().isEmpty()

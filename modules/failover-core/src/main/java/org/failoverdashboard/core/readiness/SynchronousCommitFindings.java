@@ -109,13 +109,13 @@ final class SynchronousCommitFindings {
   /** Returns whether the standby would stream from the new primary soon after a failover. */
   private static boolean wouldBeRepointed(ReadinessContext context, ServerInspection standby) {
     return !standby.node().maintenance()
-        && !context.uncuttable().contains(standby.node().id())
+        && !context.undetachable().contains(standby.node().id())
         && StandbyFindings.followsTimelineSwitches(standby)
         && !StandbyFindings.isPaused(standby)
         && !StandbyFindings.isDelayed(standby);
   }
 
-  /** Empty where commits go on as soon as the old primary is a standby. */
+  /** Returns an empty string if commits resume as soon as the former primary rejoins. */
   private static String afterRejoinClause(
       ReadinessContext context, SynchronousSetting setting, long left) {
     long countAfterRejoin = left + (countsFormerPrimary(setting, standbyNames(context)) ? 1 : 0);

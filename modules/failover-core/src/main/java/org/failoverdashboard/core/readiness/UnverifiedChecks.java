@@ -29,7 +29,8 @@ final class UnverifiedChecks {
               "a server could not be inspected",
               context ->
                   sortedServers(context).stream()
-                      .filter(server -> !server.hasResponded() && !context.acts().isMonitorOnly())
+                      .filter(
+                          server -> !server.hasResponded() && !context.ownership().isMonitorOnly())
                       .map(server -> Hit.onServer(server, "", "")),
               "The settings, slots and access rules of {node} were not checked, because it could not be queried.",
               "Restore access to {node}."),
@@ -62,7 +63,7 @@ final class UnverifiedChecks {
               WORTH_KNOWING,
               "the route through the client address or a pooler cannot be tested",
               context ->
-                  context.equipment().clientProblems().stream()
+                  context.deployment().clientProblems().stream()
                       .filter(it ->
                           it.cause() == Cause.ADDRESS_UNVERIFIED
                               || it.cause() == Cause.POOLER_UNVERIFIED)
@@ -144,8 +145,9 @@ final class UnverifiedChecks {
   }
 
   private static Stream<Hit> findUnverifiedHostChecks(ReadinessContext context) {
-    return context.equipment().hostChecks().stream()
-        .filter(check -> check.status() == Status.UNVERIFIED && !context.acts().isMonitorOnly())
+    return context.deployment().hostChecks().stream()
+        .filter(
+            check -> check.status() == Status.UNVERIFIED && !context.ownership().isMonitorOnly())
         .map(check ->
             Hit.clusterWide(
                 check.node(),

@@ -36,7 +36,7 @@ public final class VerdictRules {
    */
   public static FailoverVerdict of(
       DecisionSnapshot now, @Nullable Readiness readiness, Decision prediction) {
-    if (readiness != null && readiness.watchedOnly()) {
+    if (readiness != null && readiness.monitorOnly()) {
       return new FailoverVerdict(
           FailoverState.MONITOR_ONLY,
           firstBlocker(readiness).orElse("Another system manages this cluster."));
@@ -184,7 +184,7 @@ public final class VerdictRules {
 
   /** Returns what resuming a paused cluster would do now. */
   public static ResumePreview previewResume(DecisionSnapshot pausedSnapshot, Readiness readiness) {
-    if (readiness.watchedOnly()) {
+    if (readiness.monitorOnly()) {
       return new ResumePreview(false, "Another system decides on failovers of this cluster.");
     }
     DecisionSnapshot resumedSnapshot = pausedSnapshot.ifLeading().ifResumed();

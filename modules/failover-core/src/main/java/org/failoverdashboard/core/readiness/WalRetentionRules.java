@@ -14,8 +14,8 @@ import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
  * Decides on each node's {@code wal_keep_size}. Unlike a slot, that setting bounds the retained WAL
  * by itself, and also applies when a former primary boots.
  *
- * <p>The value is written in bytes, which tells it from a user's. A user's value takes precedence,
- * except for the default of 0 in postgresql.conf.
+ * <p>The value is written in bytes, which distinguishes it from a user's. A user's value takes
+ * precedence, except for the default of 0 in postgresql.conf.
  */
 public final class WalRetentionRules {
   static final String PRIVILEGE = "set-wal-keep-size";

@@ -172,6 +172,6 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
   boolean hasRequiredVotes(ClusterObserved observed) {
     long confirmingVotes =
         snapshotFactory.votes(observed).stream().filter(InstanceVote::confirmsFailure).count();
-    return confirmingVotes >= snapshotFactory.observersRequired(observed);
+    return confirmingVotes >= snapshotFactory.requiredVotes(observed);
   }
 }

@@ -154,8 +154,8 @@ public final class ClusterSupervisor {
         observed.diagnosis().kind() == lastSteadyKind
             && isSteady(observed)
             && observed.observations().cluster().equals(lastSteadyCluster)
-            && observed.observations().ledElsewhere()
-                == preflightChecks.cached(cluster).watchedOnly();
+            && observed.observations().managedExternally()
+                == preflightChecks.cached(cluster).monitorOnly();
     if (steadyAndUnchanged) {
       onTick();
     } else {
@@ -434,7 +434,7 @@ public final class ClusterSupervisor {
       DecisionSnapshot snapshot, Decision decision, ClusterObserved observed)
       throws InterruptedException {
     Optional<Decision> adoptionDecision = ReadinessRules.adoptExternalPromotion(snapshot, decision);
-    return adoptionDecision.isPresent() && preflightChecks.recent(observed).watchedOnly()
+    return adoptionDecision.isPresent() && preflightChecks.recent(observed).monitorOnly()
         ? adoptionDecision.get()
         : decision;
   }
@@ -489,7 +489,7 @@ public final class ClusterSupervisor {
     }
     DecisionSnapshot snapshot = snapshotFactory.snapshot(observed);
     FailoverWarmUp.runDetection(snapshot, supervisorContext.monitors(), supervisorContext.time());
-    Optional<PreFailoverTopology> topology = DecisionFacts.electorate(snapshot);
+    Optional<PreFailoverTopology> topology = DecisionFacts.topology(snapshot);
     if (topology.isPresent()) {
       FailoverWarmUp.run(topology.get(), supervisorContext.together(), supervisorContext.time());
       Node target = topology.get().standbys().stream().findFirst().orElse(null);

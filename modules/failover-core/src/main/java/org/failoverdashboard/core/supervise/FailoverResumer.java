@@ -110,7 +110,7 @@ final class FailoverResumer {
         return true;
       }
       FailoverProgress progress =
-          readProgress(claim, cluster).checkedAgainst(claim.electorate(), observed.observations());
+          readProgress(claim, cluster).checkedAgainst(claim.topology(), observed.observations());
       return resume(claim, progress, open, observed);
     } catch (FailoverLogException logFailure) {
       supervised.releaseClaim();
@@ -127,7 +127,7 @@ final class FailoverResumer {
       throws FailoverLogException {
     FailoverProgress progress = supervisorContext.records().progress(claim);
     NodeId publishedPrimary = cluster.term() == claim.term() ? cluster.primary() : null;
-    return publishedPrimary == null || publishedPrimary.equals(claim.electorate().oldPrimary())
+    return publishedPrimary == null || publishedPrimary.equals(claim.topology().oldPrimary())
         ? progress
         : new FailoverProgress(
             publishedPrimary,
@@ -192,15 +192,14 @@ final class FailoverResumer {
    * saw them stream from the primary.
    */
   private void registerWitnesses(FailoverClaim claim, ClusterObservations observations) {
-    NodeObservations formerPrimary =
-        observations.node(claim.electorate().oldPrimary()).orElse(null);
+    NodeObservations formerPrimary = observations.node(claim.topology().oldPrimary()).orElse(null);
     if (formerPrimary == null
         || formerPrimary.lastAnswer() != null
         || claim.id().equals(registeredFailoverId)) {
       return;
     }
     registeredFailoverId = claim.id();
-    for (Node standby : claim.electorate().standbys()) {
+    for (Node standby : claim.topology().standbys()) {
       HostPort from = formerPrimary.node().replicationAddress();
       supervisorContext.monitors().recordStreaming(observations.cluster().id(), standby.id(), from);
     }
@@ -238,7 +237,7 @@ final class FailoverResumer {
       supervised.execute(claim, open, failoverAction);
       return true;
     }
-    GuardVeto veto = advisor.currentVeto(claim.electorate()).orElse(null);
+    GuardVeto veto = advisor.currentVeto(claim.topology()).orElse(null);
     if (veto != null) {
       String reason = veto.reason();
       supervised.execute(claim, open, failover -> failover.abort(progress, "vetoed", reason));
@@ -255,7 +254,7 @@ final class FailoverResumer {
                           .continuing(claim)
                           .begin(
                               Failover.prefetchUpstreams(
-                                  claim.electorate(),
+                                  claim.topology(),
                                   supervisorContext.servers(),
                                   supervisorContext.together()))
                       : failover.continuing(claim).resume(progress));
@@ -307,7 +306,7 @@ final class FailoverResumer {
     }
     ClusterObserved observed = before;
     NodeObservations formerPrimary =
-        before.observations().node(claim.electorate().oldPrimary()).orElse(null);
+        before.observations().node(claim.topology().oldPrimary()).orElse(null);
     if (formerPrimary != null
         && formerPrimary.current().filter(FencingStandbyNames::isFenced).isPresent()) {
       // The previous attempt may have unfenced it.
@@ -358,15 +357,14 @@ final class FailoverResumer {
    */
   private boolean mayFormerPrimaryServe(
       FailoverClaim claim, FailoverProgress progress, ClusterObservations observations) {
-    NodeObservations formerPrimary =
-        observations.node(claim.electorate().oldPrimary()).orElse(null);
+    NodeObservations formerPrimary = observations.node(claim.topology().oldPrimary()).orElse(null);
     ServerState candidateState =
         progress
             .promotingNode()
             .flatMap(observations::node)
             .flatMap(NodeObservations::current)
             .orElse(null);
-    if (formerPrimary == null || claim.electorate().isOverridden(NOT_PROVED_RULE)) {
+    if (formerPrimary == null || claim.topology().isOverridden(NOT_PROVED_RULE)) {
       return false;
     }
     boolean unresponsive =
@@ -417,11 +415,11 @@ final class FailoverResumer {
           failover -> failover.abandonWithoutRollback(detachedNode, "promoted-by-hand", reason));
     }
     NodeObservations formerPrimary =
-        observed.observations().node(claim.electorate().oldPrimary()).orElse(null);
+        observed.observations().node(claim.topology().oldPrimary()).orElse(null);
     if (hasPrimaryRecovered(claim, progress, observed)) {
       String reason =
           "%s accepts writes again, and %s was not promoted"
-              .formatted(claim.electorate().oldPrimaryName(), node.name());
+              .formatted(claim.topology().oldPrimaryName(), node.name());
       boolean candidateStreaming =
           hasUpstream && candidateState.receiver() != null && candidateState.receiver().streaming();
       if (candidateState.inRecovery() && !candidateStreaming) {
@@ -448,7 +446,7 @@ final class FailoverResumer {
     return observations.nodes().stream()
         .filter(NodeObservations::acceptsWrites)
         .map(NodeObservations::node)
-        .filter(node -> !node.id().equals(claim.electorate().oldPrimary()))
+        .filter(node -> !node.id().equals(claim.topology().oldPrimary()))
         .filter(node -> progress.upstreams().containsKey(node.id()))
         .map(Node::name)
         .findFirst();
@@ -463,12 +461,12 @@ final class FailoverResumer {
       FailoverClaim claim, FailoverProgress progress, ClusterObserved observed) {
     Kind kind = observed.diagnosis().kind();
     boolean requestedForStall =
-        claim.electorate().order() != null
+        claim.topology().request() != null
             && (kind == Kind.WRITES_STALLED || kind == Kind.COMMITS_STALLED);
     return !requestedForStall
         && observed
             .observations()
-            .node(claim.electorate().oldPrimary())
+            .node(claim.topology().oldPrimary())
             .filter(node ->
                 node.acceptsWrites() || (SuccessorDetector.rejectsProbes(node) && !isFenced(node)))
             .isPresent()
@@ -505,7 +503,7 @@ final class FailoverResumer {
 
   /** Keeps earlier proof of the primary's failure, and adds any new proof. */
   private static FailoverClaim withFailureProof(FailoverClaim claim, ClusterObserved observed) {
-    return claim.electorate().mayLive()
+    return claim.topology().mayLive()
         ? claim.withPrimaryMayLive(
             DecisionFacts.mayLive(observed.observations(), observed.diagnosis()))
         : claim;
@@ -570,12 +568,12 @@ final class FailoverResumer {
   private boolean wasRolledBack(FailoverClaim claim, FailoverProgress progress)
       throws InterruptedException {
     long now = supervisorContext.nanoTime();
-    Cluster cluster = claim.electorate().cluster();
+    Cluster cluster = claim.topology().cluster();
     List<Node> primaryAndTarget =
         cluster.nodes().stream()
             .filter(node ->
                 node.id().equals(progress.promoting())
-                    || node.id().equals(claim.electorate().oldPrimary()))
+                    || node.id().equals(claim.topology().oldPrimary()))
             .toList();
     supervisorContext.monitors().probeNow(cluster.id(), primaryAndTarget, PROBE_TIMEOUT);
     List<NodeObservations> freshNodes =
@@ -612,7 +610,7 @@ final class FailoverResumer {
   private PrimaryEvidence primaryEvidence(
       FailoverClaim claim, FailoverProgress progress, ClusterObserved observed) {
     PrimaryEvidence respondingEvidence =
-        claim.electorate().isOverridden(NOT_PROVED_RULE)
+        claim.topology().isOverridden(NOT_PROVED_RULE)
             ? PrimaryEvidence.DEAD
             : PrimaryEvidence.ALIVE;
     return switch (observed.diagnosis().kind()) {

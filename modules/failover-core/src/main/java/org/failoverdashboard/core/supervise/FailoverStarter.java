@@ -47,7 +47,7 @@ record FailoverStarter(
   /** Claims the failover with this id and executes it. */
   void start(UUID id, DecisionSnapshot snapshot, Decision decision, long token)
       throws InterruptedException {
-    PreFailoverTopology preFailoverTopology = DecisionFacts.electorate(snapshot).orElseThrow();
+    PreFailoverTopology preFailoverTopology = DecisionFacts.topology(snapshot).orElseThrow();
     // Query the standbys while the incident is being recorded.
     ParallelExecutor.Pending<NodeOperations.Upstream> upstreams =
         Failover.prefetchUpstreams(

@@ -143,15 +143,15 @@ final class FailoverWarmUp {
         StepTimeouts.DEFAULT);
   }
 
-  private record NoOpNodeOperations(PreFailoverTopology electorate) implements NodeOperations {
+  private record NoOpNodeOperations(PreFailoverTopology topology) implements NodeOperations {
     @Override
     public Upstream upstream(Node standby) {
-      return new Upstream("host=pretended", electorate.database());
+      return new Upstream("host=pretended", topology.database());
     }
 
     @Override
     public StandbyPosition detach(Node standby, Duration timeout) {
-      return new StandbyPosition(standby, electorate.position(), electorate.timeline(), false);
+      return new StandbyPosition(standby, topology.position(), topology.timeline(), false);
     }
 
     @Override
@@ -161,7 +161,7 @@ final class FailoverWarmUp {
 
     @Override
     public Promoted promote(Node standby, Duration timeout) {
-      return new Promoted(electorate.timeline() + 1, electorate.position());
+      return new Promoted(topology.timeline() + 1, topology.position());
     }
 
     @Override
@@ -187,7 +187,7 @@ final class FailoverWarmUp {
 
     @Override
     public Lsn quiesce(Node primary, long term, Duration timeout) {
-      return electorate.position();
+      return topology.position();
     }
 
     @Override
@@ -202,7 +202,7 @@ final class FailoverWarmUp {
 
     @Override
     public WalStatus walStatus(Node node) {
-      return new WalStatus(electorate.position());
+      return new WalStatus(topology.position());
     }
 
     @Override

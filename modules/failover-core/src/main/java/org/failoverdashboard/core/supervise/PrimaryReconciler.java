@@ -455,7 +455,7 @@ public final class PrimaryReconciler {
         .flatMap(NodeObservations::current);
   }
 
-  /** Fences an old primary that came back. */
+  /** Fences a former primary that has returned. */
   void fence(DecisionSnapshot snapshot, Decision decision, long token) throws InterruptedException {
     Cluster cluster = snapshot.cluster();
     Node formerPrimary = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();

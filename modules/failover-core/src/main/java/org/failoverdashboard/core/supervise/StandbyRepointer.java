@@ -380,7 +380,7 @@ final class StandbyRepointer {
           .write(
               candidate.cluster().cluster().name(),
               type,
-              supervisorContext.observer(),
+              supervisorContext.instance(),
               null,
               reason,
               Map.of(

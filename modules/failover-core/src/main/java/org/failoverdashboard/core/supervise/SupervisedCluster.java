@@ -176,7 +176,7 @@ public final class SupervisedCluster {
           snapshot.diagnosis().kind() == Diagnosis.Kind.FOLLOWING
               ? snapshot.diagnosis().evidence()
               : "the primary accepts writes again";
-      open.phase(IncidentPhase.RECOVERED, supervisorContext.observer(), reason, Map.of());
+      open.phase(IncidentPhase.RECOVERED, supervisorContext.instance(), reason, Map.of());
       endIncident(open);
       relapses.recovered(open, snapshot.cluster().term(), snapshot.nowNanos());
     }
@@ -296,7 +296,7 @@ public final class SupervisedCluster {
                       primary == null ? "" : primary.node().name(),
                       primary == null ? "" : primary.node().region(),
                       OptionalLong.of(sinceNanos),
-                      supervisorContext.observer(),
+                      supervisorContext.instance(),
                       supervisorContext.emitter()));
       incident = open.withLeadership(supervisorContext.leadership()::leading);
     }
@@ -314,7 +314,7 @@ public final class SupervisedCluster {
 
   /** Returns the incident of a resumed failover. Its first events are already recorded. */
   OpenIncident resumeIncident(FailoverClaim claim) {
-    return resumeIncident(claim.incident(), claim.electorate().oldPrimaryName());
+    return resumeIncident(claim.incident(), claim.topology().oldPrimaryName());
   }
 
   public OpenIncident resumeIncident(UUID incidentId, String primary) {
@@ -339,7 +339,7 @@ public final class SupervisedCluster {
             primary,
             "",
             sinceNanos,
-            supervisorContext.observer(),
+            supervisorContext.instance(),
             supervisorContext.emitter());
     open.markResumed();
     incident = open.withLeadership(supervisorContext.leadership()::leading);
@@ -349,8 +349,7 @@ public final class SupervisedCluster {
   /** Opens the incident of a requested switchover. */
   public OpenIncident openRequestedIncident(
       PendingOperation operation, Decision decision, FailoverClaim claim) {
-    return openRequestedIncident(
-        operation, decision, claim.incident(), claim.electorate().cluster());
+    return openRequestedIncident(operation, decision, claim.incident(), claim.topology().cluster());
   }
 
   /**
@@ -570,7 +569,7 @@ public final class SupervisedCluster {
 
   /** Creates the failover for a claim. Pass its result to {@link #endedIncidentId}. */
   Failover createFailover(FailoverClaim claim, OpenIncident open) {
-    FailoverListener listener = open.report(claim.electorate().cluster().name(), claim.term());
+    FailoverListener listener = open.report(claim.topology().cluster().name(), claim.term());
     return supervisorContext.createFailover(withExclusions(claim), listener, advisor);
   }
 
@@ -586,12 +585,12 @@ public final class SupervisedCluster {
 
   public void switchOver(FailoverClaim claim, OpenIncident open, SwitchoverAction action)
       throws InterruptedException {
-    Cluster claimedCluster = claim.electorate().cluster();
+    Cluster claimedCluster = claim.topology().cluster();
     // If the target was removed from the inventory, the switchover is rolled back.
     Node target =
         claimedCluster
             .node(Objects.requireNonNull(claim.target()))
-            .or(() -> claimedCluster.node(claim.electorate().oldPrimary()))
+            .or(() -> claimedCluster.node(claim.topology().oldPrimary()))
             .orElseThrow();
     SwitchoverListener listener = open.report(claimedCluster.name(), claim.term());
     switch (action.of(

@@ -97,7 +97,7 @@ public record SupervisorContext(
     return time.nanoTime();
   }
 
-  public Actor observer() {
-    return Actor.observer(monitors.instanceName());
+  public Actor instance() {
+    return Actor.instance(monitors.instanceName());
   }
 }

@@ -234,7 +234,7 @@ final class SynchronousStandbyManager {
           .write(
               cluster.name(),
               "cluster.synchronous_standbys_changed",
-              context.observer(),
+              context.instance(),
               null,
               describeSetting(primary, target),
               Map.of(

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whether a node that somebody names the primary is published, and what that costs. */
+/** Tests whether a node that a user declares the primary is published, and what data that loses. */
 class AdoptionRulesTest {
   private static final String PROMOTION_HISTORY = "1\t0/3E8\tno recovery target specified";
   private static final String FENCED_NAMES = FencingStandbyNames.encode("ANY 1 (alpha, beta)", 7);

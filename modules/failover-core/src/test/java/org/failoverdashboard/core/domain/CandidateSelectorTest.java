@@ -197,7 +197,7 @@ class CandidateSelectorTest {
         .isEqualTo("is still replaying its local WAL, at 0/00000001, and it is slow");
   }
 
-  /** A person, or a policy that allows it, may have nothing better. */
+  /** A user, or a policy that allows data loss, may have no better candidate. */
   @Test
   void standbyThatLostWalRemainsEligible() {
     StandbyPosition reducedPosition = positionWithExtent(StandbyPosition.Extent.LESS_THAN_BEFORE);

@@ -89,8 +89,7 @@ class DataLossEstimatorTest {
   @Test
   void synchronousSettingsAreUnknownIfPrimaryWasOnlySeenAsStandby() {
     PreFailoverTopology preFailoverTopology =
-        DecisionFacts.electorate(TestCluster.healthy().withPrimary("beta").snapshot())
-            .orElseThrow();
+        DecisionFacts.topology(TestCluster.healthy().withPrimary("beta").snapshot()).orElseThrow();
 
     assertThat(preFailoverTopology.waited()).isEqualTo(SynchronousCommitConfig.UNKNOWN);
   }

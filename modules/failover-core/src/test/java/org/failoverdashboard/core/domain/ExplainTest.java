@@ -85,7 +85,7 @@ class ExplainTest {
         cluster
             .withContext(c ->
                 new DecisionContext(
-                    true, true, false, c.sinceStart(), sinceLastFailover, null, c.order()))
+                    true, true, false, c.sinceStart(), sinceLastFailover, null, c.request()))
             .snapshot()
             .ifPrimaryDied();
     Decision decision = ReadinessRules.predict(snapshot, Readiness.NO_FINDINGS);

@@ -206,7 +206,7 @@ final class GuardsAndOverridesTest {
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(OperationBlockers.of(decision))
         .singleElement()
-        .returns("no-room", OperationBlocker::lift)
+        .returns("no-room", OperationBlocker::override)
         .satisfies(
             operationBlocker -> assertThat(operationBlocker.reason()).contains("free disk space"));
 
@@ -276,20 +276,20 @@ final class GuardsAndOverridesTest {
 
   private static DecisionContext withLeadership(
       DecisionContext c, boolean leading, boolean databaseUp) {
-    return new DecisionContext(leading, databaseUp, false, c.sinceStart(), null, null, c.order());
+    return new DecisionContext(leading, databaseUp, false, c.sinceStart(), null, null, c.request());
   }
 
   private static DecisionContext withUptime(DecisionContext c, Duration start) {
-    return new DecisionContext(true, true, false, start, null, null, c.order());
+    return new DecisionContext(true, true, false, start, null, null, c.request());
   }
 
   private static DecisionContext withLastFailover(DecisionContext c, Duration age) {
-    return new DecisionContext(true, true, false, c.sinceStart(), age, null, c.order());
+    return new DecisionContext(true, true, false, c.sinceStart(), age, null, c.request());
   }
 
   private static DecisionContext withMassFailure(DecisionContext c) {
     MassFailure massFailure =
         new MassFailure(3, 9, Duration.ofSeconds(1), "across several regions");
-    return new DecisionContext(true, true, false, c.sinceStart(), null, massFailure, c.order());
+    return new DecisionContext(true, true, false, c.sinceStart(), null, massFailure, c.request());
   }
 }

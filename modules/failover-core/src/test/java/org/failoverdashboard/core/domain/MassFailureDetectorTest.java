@@ -262,7 +262,7 @@ class MassFailureDetectorTest {
 
     MassFailure massFailure =
         massFailures.update(fleet.paused(9).outageDetector(), TestCluster.NOW + 1).orElseThrow();
-    assertThat(massFailure.watched()).isEqualTo(9);
+    assertThat(massFailure.monitored()).isEqualTo(9);
 
     assertThat(massFailures.update(fleet.maintenance(0, 1, 2).outageDetector(), nanosAfter(11)))
         .isEmpty();

@@ -54,7 +54,7 @@ class OperationBlockersTest {
     OperationBlocker first = failoverBlockers(cluster).getFirst();
 
     assertThat(first.id()).isEqualTo(rule);
-    assertThat(first.lift()).isEqualTo(override);
+    assertThat(first.override()).isEqualTo(override);
     assertThat(first.risk()).isNotBlank();
     assertThat(failoverBlockers(cluster, override))
         .extracting(OperationBlocker::id)
@@ -97,8 +97,8 @@ class OperationBlockersTest {
         .singleElement()
         .satisfies(operationBlocker -> {
           assertThat(operationBlocker.id()).isEqualTo(id);
-          assertThat(operationBlocker.lift()).isNull();
-          assertThat(operationBlocker.acts()).contains(suggestedAction);
+          assertThat(operationBlocker.override()).isNull();
+          assertThat(operationBlocker.actions()).contains(suggestedAction);
         });
   }
 
@@ -112,7 +112,7 @@ class OperationBlockersTest {
             assertThat(blockers)
                 .singleElement()
                 .satisfies(operationBlocker ->
-                    assertThat(operationBlocker.acts())
+                    assertThat(operationBlocker.actions())
                         .containsExactly(
                             SuggestedAction.START_STANDBY, SuggestedAction.COMMIT_ALONE)));
   }

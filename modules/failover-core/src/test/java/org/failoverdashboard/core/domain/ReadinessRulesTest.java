@@ -91,7 +91,7 @@ class ReadinessRulesTest {
     assertThat(switchOver(null, readiness).subject()).isEqualTo(cluster.node("gamma").id());
   }
 
-  /** Whoever is named is the only one that would be promoted. */
+  /** A named target is the only node that would be promoted. */
   @Test
   void predictionUsesNamedTarget() {
     assertThat(

@@ -154,7 +154,7 @@ class RepointCandidateTest {
         .isFalse();
   }
 
-  /** By a name that leads to whoever is there. */
+  /** The standby connects through a host name that can resolve to different nodes. */
   @Test
   void doesNotRepointStandbyThatChangedItsUpstream() {
     TestCluster changedUpstream =
@@ -273,7 +273,7 @@ class RepointCandidateTest {
         Arguments.of(failedOver().detached("gamma", 8192, 1000), List.of(), ""),
         Arguments.of(
             failedOver().detached("gamma", 8192, 1001), List.of(), "diverges from that of beta"),
-        // Its replay is late: what it has received tells.
+        // Its replay lags, so the received position decides.
         Arguments.of(
             failedOver().detached("gamma", 81920, 900), List.of(), "diverges from that of beta"),
         Arguments.of(failedOver().receivesNothing("gamma", 900, 3), List.of(), "beta never was on"),

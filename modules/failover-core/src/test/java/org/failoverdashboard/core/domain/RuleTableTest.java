@@ -589,6 +589,6 @@ final class RuleTableTest {
 
   static DecisionContext withRunningFailover(DecisionContext c) {
     return new DecisionContext(
-        c.leading(), c.controlDatabaseUp(), true, c.sinceStart(), null, null, c.order());
+        c.leading(), c.controlDatabaseUp(), true, c.sinceStart(), null, null, c.request());
   }
 }

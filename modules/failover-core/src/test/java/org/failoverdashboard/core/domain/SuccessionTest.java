@@ -48,7 +48,7 @@ class SuccessionTest {
         .isEqualTo("beta");
   }
 
-  /** Both were on a timeline 2, and somebody tidied alpha's history file away. */
+  /** Both nodes were on a timeline 2, and alpha's history file was deleted. */
   @Test
   void timelineIdAloneDoesNotProveAncestry() {
     TestCluster cluster =
@@ -169,7 +169,7 @@ class SuccessionTest {
         .isEqualTo("nobody");
   }
 
-  /** Both nodes that are left take writes, and nobody saw which of them began first. */
+  /** Both remaining nodes accept writes, and it was not observed which of them started first. */
   @Test
   void treatsNodePromotedBeforePrimaryStartAsPossibleSuccessor() {
     TestCluster cluster =
@@ -239,7 +239,7 @@ class SuccessionTest {
         .isEqualTo("beta");
   }
 
-  /** The observer was started after the promotion, in the middle of a switchover. */
+  /** The instance started after the promotion, in the middle of a switchover. */
   @Test
   void detectsExternalPromotionWhilePrimaryIsFenced() {
     TestCluster cluster = new TestCluster().readOnly("alpha", 1000, 1).writes("beta", 1100, 2);
@@ -249,7 +249,7 @@ class SuccessionTest {
         .contains("beta");
   }
 
-  /** What is seen after one more look at that node, which finds what the last one did. */
+  /** Returns the observations after another probe of that node with the same result. */
   private static ClusterObservations probeAgain(
       ClusterObservations observations, TestCluster cluster, String node) {
     return cluster.observations().node(cluster.node(node).id()).stream()
@@ -277,7 +277,7 @@ class SuccessionTest {
         .isEqualTo("nobody");
   }
 
-  /** It would go on without the rows that were written meanwhile. */
+  /** Otherwise the former primary would continue without the rows written to the successor. */
   @Test
   void keepsSuccessorDuringItsRestart() {
     TestCluster cluster =

@@ -60,7 +60,7 @@ final class TargetVetoesTest {
         SwitchoverRules.decide(cluster.snapshot(), beta, readiness, Set.of(override));
 
     assertThat(OperationBlockers.of(refused))
-        .extracting(OperationBlocker::lift)
+        .extracting(OperationBlocker::override)
         .containsExactly(override);
     assertThat(accepted.subject()).isEqualTo(beta);
     assertThat(accepted.overridden()).extracting(GuardVeto::guard).containsExactly(override);

@@ -23,7 +23,7 @@ final class FailedPromotionTest extends DeadPrimary {
     assertThat(world.promotions).containsExactly("gamma");
   }
 
-  /** Scenario 20. Gamma lacks rows that beta may have acknowledged: a person decides. */
+  /** Scenario 20. Gamma lacks rows that beta may have acknowledged, so a user must decide. */
   @Test
   void suspendsFailoverWhenNextCandidateHasLessWal() throws InterruptedException {
     world.server("beta").position = 1010;
@@ -35,7 +35,7 @@ final class FailedPromotionTest extends DeadPrimary {
     assertThat(world.promotions).isEmpty();
   }
 
-  /** Scenario 20. It may only be this observer that lost the promoted server. */
+  /** Scenario 20. The promoted server may be unreachable only from this instance. */
   @Test
   void promotesNoSecondNodeUntilFirstIsProvenDead() throws InterruptedException {
     world.failureProven = false;
@@ -137,7 +137,7 @@ final class FailedPromotionTest extends DeadPrimary {
     assertThat(world.server("beta").fenced).isFalse();
   }
 
-  /** Whatever holds beta up may do so for ever, and alpha was fenced only when it came back. */
+  /** Beta's promotion may be blocked indefinitely, and alpha was fenced only after it returned. */
   @Test
   void unfencesReturnedPrimaryWhenPromotionIsStuck() throws InterruptedException {
     world.server("beta").promotionBlocked = true;
@@ -155,7 +155,9 @@ final class FailedPromotionTest extends DeadPrimary {
     assertThat(world.server("beta").fenced).isTrue();
   }
 
-  /** Whoever ordered it away from a primary that answers does not get that one back. */
+  /**
+   * A user who requested a failover from a responsive primary does not want that primary restored.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void unfencesReturnedPrimaryInResumedFailover(boolean manual) throws InterruptedException {
@@ -176,7 +178,7 @@ final class FailedPromotionTest extends DeadPrimary {
     assertThat(world.server("alpha").fenced).isEqualTo(manual);
   }
 
-  /** Its answer would be waited for in vain, while nobody takes writes. */
+  /** The query would only time out, which would prolong the write outage. */
   @Test
   void doesNotQueryDeadCandidateAgain() throws InterruptedException {
     world.onCall("promote beta", () -> world.server("beta").down = true);
@@ -187,7 +189,10 @@ final class FailedPromotionTest extends DeadPrimary {
     assertThat(world.queriedNodes).containsExactly("beta", "gamma", "gamma");
   }
 
-  /** The order was given while it was away: it is not meant to leave the cluster without any. */
+  /**
+   * The failover was requested while alpha was unavailable. It must not leave the cluster without a
+   * primary.
+   */
   @Test
   void unfencesReturnedPrimaryInManualFailover() throws InterruptedException {
     cluster.failoverRequested();
@@ -201,7 +206,7 @@ final class FailedPromotionTest extends DeadPrimary {
     assertThat(world.server("alpha").fenced).isFalse();
   }
 
-  /** Whoever still watched it would fence it again. */
+  /** A fencing task that is still running would fence the primary again. */
   @Test
   void stopsFencingAttemptsBeforeUnfencing() throws InterruptedException {
     returnAlphaWhileBetaIsStuck();

@@ -150,7 +150,10 @@ final class FailoverFenceTest extends DeadPrimary {
         .noneMatch(entry -> entry.startsWith("not fenced"));
   }
 
-  /** Cut off with its clients, the old primary would go on answering them. */
+  /**
+   * If it is partitioned together with its clients, the former primary keeps acknowledging their
+   * writes.
+   */
   @Test
   void quorumIsNotReportedAsFenceWithAsynchronousRoles() throws InterruptedException {
     cluster.withExemptions("ROLE app").maintenance("alpha");

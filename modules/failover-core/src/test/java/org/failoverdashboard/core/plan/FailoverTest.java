@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The steps of a failover, and what is told of them. */
+/** Tests the steps of a failover and how they are reported. */
 final class FailoverTest extends DeadPrimary {
   private static final String QUORUM_FENCE_MESSAGE =
       "fenced: its synchronous standbys are detached, so no standby confirms its commits";
@@ -87,7 +87,10 @@ final class FailoverTest extends DeadPrimary {
     assertThat(world.state).isEqualTo("ABANDONED");
   }
 
-  /** Whoever has more than the new primary may hold the only copy of it otherwise. */
+  /**
+   * Unless the promotion was lossless, a node ahead of the new primary may hold the only copy of
+   * some rows.
+   */
   @Test
   void recordsLosslessPromotion() throws InterruptedException {
     failover().resume(FailoverProgress.NONE);
@@ -131,7 +134,7 @@ final class FailoverTest extends DeadPrimary {
     }
   }
 
-  /** One that somebody works on may be silent: waiting for its answer would be for nothing. */
+  /** A node in maintenance may be unresponsive, so the failover does not wait for it. */
   @Test
   void queriesUpstreamOnceForEachStandbyNotInMaintenance() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
@@ -198,7 +201,9 @@ final class FailoverTest extends DeadPrimary {
     assertThat(world.publishedPrimary).isNull();
   }
 
-  /** Whoever cut it left no record, and the primary may have moved since it was seen to stream. */
+  /**
+   * The detach was not recorded, and the primary may have changed since the standby last streamed.
+   */
   @ParameterizedTest
   @CsvSource({
     "host=alpha user=copy,   host=alpha user=copy",

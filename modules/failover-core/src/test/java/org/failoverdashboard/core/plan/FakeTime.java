@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.failoverdashboard.common.time.Time;
 
-/** A clock that goes on by a step with every reading, and while somebody sleeps. */
+/** A clock that advances by one step on every reading, and by the duration of every sleep. */
 final class FakeTime implements Time {
   Duration step = Duration.ZERO;
   long nanos;

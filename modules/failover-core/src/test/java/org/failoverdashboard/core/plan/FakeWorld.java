@@ -26,10 +26,10 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Servers and a control database in memory, for faults that cannot be placed so exactly in real
- * ones: a leader that dies, or a database that goes away, before any chosen call.
+ * In-memory servers and a control database, for faults that cannot be timed exactly on real ones.
+ * The leader can crash, or the control database can fail, before any chosen call.
  *
- * <p>It checks by itself, at every effect, that the effect's intent is recorded.
+ * <p>Every side effect asserts that its intent was recorded.
  */
 class FakeWorld
     implements NodeOperations, FailoverLog, ParallelExecutor, FailoverListener, FailoverAdvisor {
@@ -73,10 +73,10 @@ class FakeWorld
   final Set<String> intents = new HashSet<>();
   final List<String> log = new ArrayList<>();
 
-  /** What monitoring was told of what the failover saw. */
+  /** The topology changes that the failover reported to monitoring. */
   final List<String> topologyUpdates = new ArrayList<>();
 
-  /** The steps that were told to be about to be taken. */
+  /** The steps that were reported before they ran. */
   final List<String> reportedSteps = new ArrayList<>();
 
   private final Map<String, Runnable> before = new HashMap<>();

@@ -77,7 +77,7 @@ class FormerPrimaryFencerTest {
         cluster.topology(), world, parallelExecutor, stepAuthorizer, time);
   }
 
-  /** What is begun is done only when somebody waits for it or stops it. */
+  /** Runs a started task only when it is awaited or canceled. */
   private static final class Later implements ParallelExecutor {
     int startedCount;
     int canceledCount;

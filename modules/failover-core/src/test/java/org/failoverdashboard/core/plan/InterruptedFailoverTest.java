@@ -105,7 +105,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
     assertThat(world.promotions).isEmpty();
   }
 
-  /** The cut stops those who wait for the quorum, and nobody else. */
+  /** Detaching the standbys blocks only the sessions that wait for a synchronous standby. */
   @Test
   void rollsBackWithoutFailureProofWhenRoleIsAsynchronous() throws InterruptedException {
     cluster.withExemptions("ROLE app");
@@ -125,7 +125,9 @@ final class InterruptedFailoverTest extends DeadPrimary {
     assertThat(world.promotions).isEmpty();
   }
 
-  /** Scenario 18. Between the record and its effect another observer has taken over. */
+  /**
+   * Scenario 18. Another instance takes over between the recording of the intent and its execution.
+   */
   @Test
   void suspendedInstanceDoesNotActOnStaleIntent() throws InterruptedException {
     world.afterIntent =
@@ -141,7 +143,10 @@ final class InterruptedFailoverTest extends DeadPrimary {
     assertThat(world.log).doesNotContain("promote beta", "follow gamma");
   }
 
-  /** Scenario 18. Nobody has taken over: the intent is recorded again, then acted on. */
+  /**
+   * Scenario 18. No other instance has taken over, so the intent is recorded again and then
+   * executed.
+   */
   @Test
   void suspendedLeaderRenewsIntentBeforePromoting() throws InterruptedException {
     world.afterIntent = () -> time.nanos += Duration.ofSeconds(30).toNanos();
@@ -188,7 +193,10 @@ final class InterruptedFailoverTest extends DeadPrimary {
     }
   }
 
-  /** Scenario 10: the leader dies before every single call; another carries on. */
+  /**
+   * Scenario 10. The leader crashes before each call in turn, and another instance resumes the
+   * failover.
+   */
   @Test
   void promotesOnceAfterLeaderCrashAtAnyStep() throws InterruptedException {
     int callCount = countFailoverCalls();
@@ -211,7 +219,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
     }
   }
 
-  /** Scenario 12: the control database goes away before every single call. */
+  /** Scenario 12. The control database becomes unavailable before each call in turn. */
   @Test
   void startsNoStepWithoutControlDatabase() throws InterruptedException {
     int callCount = countFailoverCalls();

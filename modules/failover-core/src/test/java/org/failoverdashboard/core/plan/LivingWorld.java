@@ -15,10 +15,10 @@ import org.failoverdashboard.core.domain.SwitchoverPlan;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
- * A world whose primary lives, with a client that commits before every call wherever it may.
+ * A fake with a live primary and a client that commits before every call wherever it can.
  *
- * <p>It checks by itself that never two servers take writes, and that whoever is promoted holds
- * everything that was acknowledged.
+ * <p>It asserts that two servers never accept writes at once, and that the promoted node holds
+ * every acknowledged commit.
  */
 final class LivingWorld extends FakeWorld implements SwitchoverListener {
   /** The replay positions of the standbys that have a backlog. */
@@ -46,7 +46,7 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
   /** Sessions come back as fast as they are ended. */
   boolean writersRemain;
 
-  /** A session that waits for nobody writes on, which is found when the target was cut. */
+  /** An asynchronous session keeps writing, which is detected after the target is detached. */
   boolean clientKeepsWriting;
 
   /** Alpha writes WAL without any client: for autovacuum, checkpoints and snapshots. */

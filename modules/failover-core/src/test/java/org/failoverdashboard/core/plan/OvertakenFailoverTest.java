@@ -6,7 +6,10 @@ import java.util.List;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.Test;
 
-/** An earlier leader cut both standbys, and by now somebody else is the primary, or decides. */
+/**
+ * An earlier leader detached both standbys. Since then, another node has become the primary or
+ * another manager has taken control.
+ */
 final class OvertakenFailoverTest extends DeadPrimary {
   private final Node beta = cluster.node("beta");
   private final FailoverProgress progress;
@@ -63,7 +66,7 @@ final class OvertakenFailoverTest extends DeadPrimary {
     assertThat(world.state).isEqualTo("RUNNING");
   }
 
-  /** Nobody would lift it once the failover has ended. */
+  /** Nothing would unfence the candidate after the failover has ended. */
   @Test
   void rollbackWaitsUntilCandidateIsUnfenced() throws InterruptedException {
     world.server("beta").unresponsive = true;

@@ -32,7 +32,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
     assertThat(world.log).doesNotContain("restore beta", "restore gamma");
   }
 
-  /** Whoever leads by now may have promoted the target before it got its upstream back. */
+  /** The new leader may have promoted the target before its upstream was restored. */
   @Test
   void doesNotReleasePrimaryAfterLosingLeadership() throws InterruptedException {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.databaseDown = true);

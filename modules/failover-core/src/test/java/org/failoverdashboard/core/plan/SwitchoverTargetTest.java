@@ -29,7 +29,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
         .isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
   }
 
-  /** Nobody can write meanwhile. */
+  /** Writes are down during the wait. */
   @Test
   void waitsThreeSecondsForBlockedTarget() throws InterruptedException {
     world.server("beta").replayBlocker = "its restore_command is running";
@@ -39,7 +39,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
     assertThat(world.promotableWait).isEqualTo(Duration.ofSeconds(3));
   }
 
-  /** This observer's lease would end first, and with it the right to release the primary. */
+  /** This instance's lease would expire first, and it could then no longer release the primary. */
   @Test
   void doesNotWaitForTargetWithoutControlDatabase() throws InterruptedException {
     world.server("beta").replayBlocker = "its restore_command is running";

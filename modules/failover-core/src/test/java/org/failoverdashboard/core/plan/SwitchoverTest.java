@@ -151,7 +151,7 @@ class SwitchoverTest {
     assertThat(world.alphaAcceptsWrites()).isTrue();
   }
 
-  /** A primary that nobody writes to still writes WAL of its own. */
+  /** A primary writes WAL even without client writes. */
   @Test
   void readsFinalWalPositionAfterDetachingOtherStandbys() throws InterruptedException {
     cluster.standbyNames("gamma").writes("alpha", 1000);
@@ -232,7 +232,10 @@ class SwitchoverTest {
     }
   }
 
-  /** Scenario 12: the control database goes away before every single call, and comes back. */
+  /**
+   * Scenario 12. The control database becomes unavailable before each call in turn, and then
+   * returns.
+   */
   @Test
   void startsNoStepWithoutControlDatabase() throws InterruptedException {
     int callCount = countSwitchoverCalls();
@@ -296,7 +299,7 @@ class SwitchoverTest {
     }
   }
 
-  /** Whoever was recorded as promoted without an answer may be promoted by the next leader. */
+  /** The next leader may promote an unresponsive target whose promotion was recorded. */
   @Test
   void keepsPrimaryQuiescedWhileUnresponsiveTargetMayBePromoted() throws InterruptedException {
     world.onCall(
@@ -312,7 +315,7 @@ class SwitchoverTest {
     assertThat(world.alphaAcceptsWrites()).isFalse();
   }
 
-  /** This observer believes in its lease for a few seconds, and the target may take longer. */
+  /** This instance trusts its lease for only a few seconds, and the target may take longer. */
   @Test
   void detectsControlDatabaseOutageDuringCatchUp() throws InterruptedException {
     world.targetStuck = true;
@@ -363,7 +366,7 @@ class SwitchoverTest {
     assertThat(world.log).containsOnlyOnce("catch up beta");
   }
 
-  /** Another observer may lead by now, and promote the target. */
+  /** Another instance may be the leader by now and promote the target. */
   @Test
   void doesNotRollBackAfterLosingLeadership() throws InterruptedException {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.leading = false);

@@ -52,7 +52,7 @@ class DataChecksTest {
       Decision decision = switchover(overridden.toArray(String[]::new));
       assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
       assertThat(OperationBlockers.of(decision))
-          .extracting(OperationBlocker::lift)
+          .extracting(OperationBlocker::override)
           .isEqualTo(remaining);
       overridden.add(remaining.removeFirst());
     }
@@ -86,7 +86,7 @@ class DataChecksTest {
     assertThat(switchover().subject()).isEqualTo(servers.cluster.node("gamma").id());
     assertThat(failover(failed).bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
     assertThat(OperationBlockers.of(failover(failed)))
-        .extracting(OperationBlocker::lift)
+        .extracting(OperationBlocker::override)
         .containsExactly("other-locales", "loss-not-allowed");
   }
 
@@ -100,7 +100,7 @@ class DataChecksTest {
 
     assertThat(refused.outcome()).isEqualTo(DecisionOutcome.REFUSE);
     assertThat(OperationBlockers.of(refused))
-        .extracting(OperationBlocker::lift)
+        .extracting(OperationBlocker::override)
         .containsExactly("other-locales");
     assertThat(failover(TestCluster.deadPrimary().failoverRequested("other-locales")).outcome())
         .isEqualTo(DecisionOutcome.FAIL_OVER);

@@ -43,7 +43,7 @@ class LogicalSlotLossTest {
       assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
       assertThat(decision.reason()).contains("beta would lose", "cdc (wal_level");
       assertThat(OperationBlockers.of(decision))
-          .extracting(OperationBlocker::lift)
+          .extracting(OperationBlocker::override)
           .containsExactly(SLOT_LOSS_RULE);
     }
     assertThat(servers.readiness().ready()).as("ready for a failover").isTrue();

@@ -85,7 +85,7 @@ class OwnershipResolverTest {
         .isPresent();
   }
 
-  /** Whoever held it before our order would take the cluster for his again. */
+  /** Otherwise the installation that owned the cluster before the takeover would claim it again. */
   @Test
   void takeoverNumberSurvivesControlDatabaseLoss() {
     servers.withMarker("alpha", OWN_INSTALLATION, 2, cluster.term() - 1);
@@ -95,7 +95,7 @@ class OwnershipResolverTest {
             new OwnershipMarker(OWN_INSTALLATION, cluster.id().value(), 2, cluster.term(), "two"));
   }
 
-  /** Which observer of it leads is no matter. */
+  /** A change of leader instance does not require a new marker. */
   @Test
   void rewritesOwnMarkerOnlyInLaterTerm() {
     servers.withMarker("alpha", OWN_INSTALLATION, 0, cluster.term());
@@ -277,9 +277,7 @@ class OwnershipResolverTest {
         .containsExactly("beta");
   }
 
-  /**
-   * By this text it is seen whether somebody wrote there since: also what cannot be read counts.
-   */
+  /** The text is compared to detect later writes, so it includes markers that cannot be parsed. */
   @Test
   void listsNodesOwnershipMarkersInSortedOrder() {
     servers

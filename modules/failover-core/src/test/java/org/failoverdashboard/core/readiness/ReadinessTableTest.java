@@ -57,7 +57,7 @@ class ReadinessTableTest {
     return TestCluster.healthy().withExemptions(exemption).writes("alpha", 1000);
   }
 
-  /** Its commits wait for nobody, and it may lose a little. */
+  /** Returns a cluster with asynchronous commits whose policy allows a small data loss. */
   private static Answers lossTolerant(FailureResponse onSilence) {
     Answers servers =
         new Answers(asynchronousCluster().maxLossBytes(1000).onSilenceWithoutQuorum(onSilence));
@@ -677,7 +677,9 @@ class ReadinessTableTest {
         TestClients.stream("beta", "", "10.0.0.2"), TestClients.stream("gamma", "", gammaAddress));
   }
 
-  /** The first line that fits decides; what only the server can tell is taken to fit. */
+  /**
+   * The first matching line decides. A line that only the server can evaluate is assumed to match.
+   */
   @ParameterizedTest
   @CsvSource({
     "10.0.1.3,  10.0.1.0,      255.255.255.0,   md5, false",
@@ -727,7 +729,7 @@ class ReadinessTableTest {
     assertThat(healthy().readiness().needsOperator()).isFalse();
   }
 
-  /** Every row is tried above: one that looks at such a setting would fail there. */
+  /** The cases above run every check, so a check that reads an unqueried setting fails there. */
   @Test
   void readingUnqueriedSettingThrows() {
     ServerInspection server = healthy().ownership().servers().getFirst();
@@ -771,7 +773,10 @@ class ReadinessTableTest {
             ReadinessTable.CHECKS.stream().map(ReadinessCheck::id).toList());
   }
 
-  /** A placeholder that nobody fills would be shown to people; one is for them to write. */
+  /**
+   * An unfilled placeholder would be shown to users. Only the host placeholder is left for them to
+   * fill.
+   */
   @ParameterizedTest
   @MethodSource("cases")
   void findingsAreCompleteSentences(Case testCase) {
@@ -783,7 +788,10 @@ class ReadinessTableTest {
                 .doesNotContain("{", "}"));
   }
 
-  /** What bars a standby is told after its name, among its fellows. */
+  /**
+   * A finding that blocks a standby is listed with those of other standbys, so it starts with the
+   * name.
+   */
   @ParameterizedTest
   @MethodSource("cases")
   void blockingFindingsStartWithNodeName(Case testCase) {
@@ -809,7 +817,7 @@ class ReadinessTableTest {
                 + " receiver");
   }
 
-  /** What it has confirmed nobody can read: the other one alone proves nothing. */
+  /** The commits that beta confirmed cannot be determined, and gamma alone proves nothing. */
   @Test
   void undetachableStandbyPreventsProvingZeroDataLoss() {
     Answers servers = healthy().set("beta", "allow_alter_system", "off");
@@ -855,7 +863,10 @@ class ReadinessTableTest {
     assertThat(readiness.needsOperator()).isTrue();
   }
 
-  /** It is dead by then; whoever replaces it has to know that it cannot be fenced. */
+  /**
+   * In a failover the primary is already dead. The failover only needs to know that it cannot be
+   * fenced.
+   */
   @Test
   void primaryRejectingConnectionsBlocksOnlySwitchover() {
     Readiness readiness = healthy().refusesConnection("alpha", "28P01").readiness();
@@ -866,7 +877,7 @@ class ReadinessTableTest {
         .containsExactly("password-refused");
   }
 
-  /** Whoever is to switch automatic failover on has to see before what it would run into. */
+  /** A user needs to see the other blockers before enabling automatic failover. */
   @Test
   void reportsOtherBlockersWhileAutomaticFailoverIsOff() {
     Answers servers = new Answers(asynchronousCluster().automaticFailover(false));
@@ -878,7 +889,7 @@ class ReadinessTableTest {
             "loss-not-allowed", "automatic-failover-off", "region-loses-data");
   }
 
-  /** Whoever does not check the name of a certificate streams from any host. */
+  /** A standby that does not verify the certificate's host name can stream from any host. */
   @Test
   void certificateHostMismatchMattersOnlyWithVerification() {
     assertThat(healthy().addFact("gamma", Kind.OTHER_HOST, "gamma", "", "").findings()).isEmpty();

@@ -47,7 +47,7 @@ class SynchronousCommitFindingsTest {
                 + " now (its synchronous_standby_names is 'ANY 1 (beta, gamma)').");
   }
 
-  /** Its name there is not the old primary's, though nobody streams by it now. */
+  /** The listed name belongs to the unavailable standby, although no connection uses it now. */
   @Test
   void unavailableStandbyIsNotCountedAsFormerPrimary() {
     String names = "ANY 1 (beta, gamma)";
@@ -230,7 +230,7 @@ class SynchronousCommitFindingsTest {
     assertThat(servers.findings().contains("waits-no-more alpha")).isEqualTo(suggested);
   }
 
-  /** A subscription waits for nobody unless it is told to. */
+  /** A subscription commits asynchronously by default. */
   @ParameterizedTest
   @CsvSource({
     "ROLE app,                ALTER ROLE app RESET synchronous_commit;",

@@ -94,7 +94,7 @@ class ClusterSupervisorTest {
     assertThat(fixture.repository.log).isEmpty();
   }
 
-  /** Their questions would take the cores from whoever is promoted. */
+  /** Otherwise their probes would take CPU time from the node that is being promoted. */
   @Test
   void suspectedClustersShareOnePollingRate() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
@@ -146,7 +146,7 @@ class ClusterSupervisorTest {
     assertThat(fixture.sleeps).doesNotContain(Duration.ofMillis(2));
   }
 
-  /** The records of the failover that cut them are lost, and so is the observer that led it. */
+  /** The records of the failover that detached them are lost, as is the instance that ran it. */
   @Test
   void reattachesDetachedStandbysAsWitnesses() throws InterruptedException {
     fixture.testCluster = TestCluster.leftDetached().detached("gamma", 1000);
@@ -196,7 +196,7 @@ class ClusterSupervisorTest {
     assertThat(advisor.isProvenDead(fixture.testCluster.node("beta"))).isFalse();
   }
 
-  /** Another observer promotes beta, and needs to hear whether it is dead. */
+  /** Another instance is promoting beta and needs votes on whether it is dead. */
   @Test
   void votesOnHealthOfNodeBeingPromoted() throws InterruptedException {
     fixture.testCluster =
@@ -315,7 +315,7 @@ class ClusterSupervisorTest {
     assertThat(fixture.repository.log).contains("publish beta");
   }
 
-  /** The standbys were cut by us: a primary that answers nobody may be alive. */
+  /** The failover detached the standbys itself, so the unresponsive primary may still be alive. */
   @Test
   void detachedStandbysAreNoEvidenceOfFailure() throws InterruptedException {
     fixture.testCluster =
@@ -440,7 +440,9 @@ class ClusterSupervisorTest {
     assertThat(fixture.servers.log).isEmpty();
   }
 
-  /** Scenario 20, with several observers: one alone does not call a promoted server dead. */
+  /**
+   * Scenario 20. With several instances, one vote is not enough to declare a promoted server dead.
+   */
   @Test
   void declaresAPromotedNodeDeadOnlyWithEnoughVotes() throws InterruptedException {
     fixture.testCluster.observersRequired(2).maxLossBytes(10_000);

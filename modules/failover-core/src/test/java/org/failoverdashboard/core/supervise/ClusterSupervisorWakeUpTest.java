@@ -27,7 +27,7 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   private final List<String> log = new ArrayList<>();
   private final List<RuntimeException> failures = new ArrayList<>();
 
-  /** What happens during each wait; when nothing is left the supervisor is told to end. */
+  /** The actions to run during each wait. The supervisor is stopped when none is left. */
   private final Queue<Runnable> pendingActions = new ArrayDeque<>();
 
   private final Queue<RuntimeException> errors = new ArrayDeque<>();

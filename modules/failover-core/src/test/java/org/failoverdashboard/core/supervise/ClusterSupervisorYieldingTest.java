@@ -27,7 +27,7 @@ class ClusterSupervisorYieldingTest {
   @Test
   void yieldsToAnotherManagerOnlyAfterProbingAllNodes() throws InterruptedException {
     fixture.testCluster = new TestCluster().refuses("alpha").receivesNothing("beta", 1000);
-    ClusterSupervisor supervisor = fixture.supervisor(new WatchedOnly());
+    ClusterSupervisor supervisor = fixture.supervisor(new MonitorOnly());
     supervisor.resume(fixture.claim());
     supervisor.evaluate();
     assertThat(fixture.repository.log).isEmpty();
@@ -42,7 +42,7 @@ class ClusterSupervisorYieldingTest {
   void refusesCommitsWithoutStandbyInMonitorOnlyCluster() throws InterruptedException {
     fixture.forcedDiagnosis = Kind.COMMITS_STALLED;
     fixture.servers.downNodes.clear();
-    ClusterSupervisor supervisor = fixture.supervisor(new WatchedOnly());
+    ClusterSupervisor supervisor = fixture.supervisor(new MonitorOnly());
     supervisor.submit(
         fixture.operation(PendingOperation.Kind.COMMIT_ALONE, "alpha", "both are gone"));
 
@@ -79,7 +79,7 @@ class ClusterSupervisorYieldingTest {
     assertThat(fixture.servers.log).isEmpty();
   }
 
-  private static final class WatchedOnly implements PreflightChecks {
+  private static final class MonitorOnly implements PreflightChecks {
     @Override
     public Readiness cached(ClusterId cluster) {
       return Readiness.NO_FINDINGS.asMonitorOnly();

@@ -209,7 +209,7 @@ class FailoverResumerEvidenceTest {
     assertThat(fixture.events.getLast().reason()).contains("Patroni is running on the standbys");
   }
 
-  /** Commits waited for nobody, so that a primary that lives on could not be stopped. */
+  /** Commits were asynchronous, so detaching the standbys could not stop a live primary. */
   @Test
   void connectionRefusalConfirmsThatUnresponsivePrimaryIsDead() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary("").maxLossBytes(10_000).primaryMayBeAlive();

@@ -80,7 +80,9 @@ class FailoverResumerTest {
     assertThat(fixture.repository.log.contains("completed")).isEqualTo(completed);
   }
 
-  /** Whoever led before saw the outage begin; a clock of its own would make it too short. */
+  /**
+   * The previous leader saw the outage begin. The new leader's clock would understate its duration.
+   */
   @Test
   void eventsOmitDurationsAfterLeaderChange() throws InterruptedException {
     fixture.resume(fixture.claim());
@@ -91,7 +93,7 @@ class FailoverResumerTest {
             event -> assertThat(event.payload()).doesNotContainKeys("elapsed_ms", "rto_ms"));
   }
 
-  /** It was judged by whoever chose the node, and is not nothing. */
+  /** The leader that chose the node assessed the data loss, which may not be zero. */
   @Test
   void eventOmitsDataLossWhenOnlyFinishingPromotion() throws InterruptedException {
     fixture.testCluster.detached("beta", 1000);
@@ -157,11 +159,7 @@ class FailoverResumerTest {
     FailoverClaim firstClaim = fixture.claim();
     supervisor.resume(
         new FailoverClaim(
-            new UUID(0, 77),
-            firstClaim.incident(),
-            9,
-            firstClaim.electorate(),
-            firstClaim.token()));
+            new UUID(0, 77), firstClaim.incident(), 9, firstClaim.topology(), firstClaim.token()));
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
     assertThat(fixture.servers.log).isEmpty();
@@ -324,7 +322,7 @@ class FailoverResumerTest {
     assertThat(fixture.repository.log).contains("completed");
   }
 
-  /** Whoever led before went away in the middle, and an operator helped himself. */
+  /** The previous leader stopped midway, and an operator promoted a node manually. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void doesNotRestoreWritesAfterAManualPromotion(boolean switchover) throws InterruptedException {
@@ -364,10 +362,12 @@ class FailoverResumerTest {
   }
 
   private static FailoverClaim withTerm(long term, FailoverClaim claim) {
-    return new FailoverClaim(claim.id(), claim.incident(), term, claim.electorate(), claim.token());
+    return new FailoverClaim(claim.id(), claim.incident(), term, claim.topology(), claim.token());
   }
 
-  /** Gamma was to be promoted and is gone for good; somebody promoted beta by hand. */
+  /**
+   * Gamma was chosen for promotion and may be permanently lost. An operator promoted beta manually.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void acceptsAManualPromotionUnlessTheChosenNodeIsWritable(boolean writable)
@@ -384,7 +384,7 @@ class FailoverResumerTest {
     assertThat(fixture.repository.log.contains("abandoned")).isEqualTo(!writable);
   }
 
-  /** Nobody was at it for an hour, in which clients wrote to the old primary. */
+  /** The failover was interrupted for an hour, during which clients wrote to the former primary. */
   @Test
   void keepsAPrimaryThatAcceptsWritesAgain() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().detached("beta", 1000);
@@ -421,7 +421,7 @@ class FailoverResumerTest {
     assertThat(fixture.servers.log).doesNotContain("fence alpha", "promote beta");
   }
 
-  /** Its sessions wait for a standby, or may not write: nobody is served there. */
+  /** Its sessions wait for a standby or are read-only, so it acknowledges no writes. */
   @Test
   void fencedPrimaryAtItsConnectionLimitDoesNotStopPromotion() throws InterruptedException {
     fixture.testCluster =
@@ -436,7 +436,7 @@ class FailoverResumerTest {
     assertThat(fixture.servers.log).doesNotContain("fence in recovery beta");
   }
 
-  /** One answer that is late proves nothing to an observer that was just started. */
+  /** One late response proves nothing to an instance that has just started. */
   @Test
   void doesNotPromoteBeforeTheSilenceLimit() throws InterruptedException {
     fixture.testCluster =
@@ -451,7 +451,9 @@ class FailoverResumerTest {
     assertThat(fixture.servers.log).contains("promote beta");
   }
 
-  /** People may restart it, since it was told that it was held back; also while another leads. */
+  /**
+   * Operators may restart the candidate after it was reported as fenced, even under another leader.
+   */
   @ParameterizedTest
   @NullSource
   @EnumSource(
@@ -538,7 +540,10 @@ class FailoverResumerTest {
     assertThat(fixture.servers.log).contains("promote beta");
   }
 
-  /** Beta was to be promoted; people promoted gamma, and beta follows it or was left as it was. */
+  /**
+   * Beta was chosen, but an operator promoted gamma. Beta either follows gamma or is still
+   * detached.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void acceptsAManualPromotionWhileTheChosenNodeIsInRecovery(boolean followsNewPrimary)
@@ -573,7 +578,9 @@ class FailoverResumerTest {
     assertThat(fixture.repository.log).contains("abandoned");
   }
 
-  /** With it nobody promotes it any more, and the old primary is still dead. */
+  /**
+   * A candidate with an upstream is no longer being promoted, and the former primary is still dead.
+   */
   @Test
   void abandonsFailoverWhenCandidateHasUpstreamAgain() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary();
@@ -608,7 +615,7 @@ class FailoverResumerTest {
     supervisor.evaluate();
   }
 
-  /** Otherwise nobody could publish the one that was promoted. */
+  /** Otherwise the promoted node could never be published. */
   @Test
   void doesNotWaitForAnUnavailableStandby() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().refuses("alpha").writes("beta", 1100, 2);
@@ -635,7 +642,9 @@ class FailoverResumerTest {
     assertThat(fixture.repository.log).doesNotContain("abandoned");
   }
 
-  /** The only observer was started anew: it never saw alpha, nor who streamed from it. */
+  /**
+   * The only instance was restarted. It never observed alpha or the standbys that streamed from it.
+   */
   @Test
   void usesTheRecordedStandbysAsWitnesses() throws InterruptedException {
     fixture.testCluster = new TestCluster().refuses("alpha").receivesNothing("beta", 1000);
@@ -670,7 +679,7 @@ class FailoverResumerTest {
     assertThat(fixture.servers.log).contains("release alpha");
   }
 
-  /** The control database recorded the promotion, and went away before it said so. */
+  /** The control database recorded the promotion but failed before it confirmed the commit. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void rollsBackUnexecutedPromotionAfterFreshProbes(boolean streaming) throws InterruptedException {
@@ -713,7 +722,7 @@ class FailoverResumerTest {
     assertThat(fixture.servers.log).contains("promote gamma").doesNotContain("release alpha");
   }
 
-  /** The region of the primary was lost together with the observer that led. */
+  /** The primary's region was lost together with the leader instance. */
   @Test
   void reattachesWitnessesThatASwitchoverDetached() throws InterruptedException {
     fixture.testCluster =
@@ -778,7 +787,7 @@ class FailoverResumerTest {
     assertThat(fixture.servers.log).contains("lift alpha").doesNotContain("promote gamma");
   }
 
-  /** An order to fail over, whatever the storm. */
+  /** The failover request overrides the circuit breaker. */
   @ParameterizedTest
   @CsvSource({"true, completed", "false, abandoned"})
   void overriddenGuardsDoNotBlockResumption(boolean overridden, String expectedEnd)

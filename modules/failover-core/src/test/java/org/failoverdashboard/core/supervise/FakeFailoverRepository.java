@@ -52,7 +52,7 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   public final Map<Integer, Set<NodeId>> replacedPrimaries = new HashMap<>();
   final Set<Long> rolledBackTerms = new HashSet<>();
 
-  /** Who was away, and still follows the one that was replaced then. */
+  /** The nodes that were unavailable during a failover and still follow the former primary. */
   public final Set<NodeId> missedReplacementNodes = new HashSet<>();
 
   /** Of whom it was asked. */
@@ -167,7 +167,7 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   @Override
   public Set<ClusterId> failingOver() throws FailoverLogException {
     requireAvailable("failing over");
-    return runningClaims.stream().map(claim -> claim.electorate().cluster().id()).collect(toSet());
+    return runningClaims.stream().map(claim -> claim.topology().cluster().id()).collect(toSet());
   }
 
   @Override

@@ -64,7 +64,10 @@ class MonitorOnlyTest implements PreflightChecks {
     assertThat(fixture.repository.log).isEmpty();
   }
 
-  /** What was found before may be a minute old: the standbys tell as soon as they are asked. */
+  /**
+   * The last readiness check may be a minute old, but querying the standbys reveals the manager at
+   * once.
+   */
   @Test
   void abandonsFailoverAfterDetectingAnotherFailoverManager() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary();
@@ -80,7 +83,10 @@ class MonitorOnlyTest implements PreflightChecks {
     assertThat(fixture.repository.log).containsOnlyOnce("claim", "abandoned");
   }
 
-  /** Whoever began lost its control database for long, and another installation took over. */
+  /**
+   * The installation that began the failover lost its control database for long, and another one
+   * took over.
+   */
   @Test
   void endsEarlierFailoverWithoutChangingServers() throws InterruptedException {
     fixture.repository.progress =
@@ -196,7 +202,9 @@ class MonitorOnlyTest implements PreflightChecks {
     assertThat(fixture.servers.log).isEmpty();
   }
 
-  /** As Patroni promotes one that lacks a little; a person has to settle it where nobody does. */
+  /**
+   * Patroni may promote a standby that lags slightly. Without such a manager, a user must decide.
+   */
   @Test
   void publishesAnExternalPromotionDespiteDataLoss() throws InterruptedException {
     fixture.testCluster =

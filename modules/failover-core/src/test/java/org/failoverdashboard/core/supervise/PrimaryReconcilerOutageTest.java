@@ -62,7 +62,7 @@ class PrimaryReconcilerOutageTest {
     assertReleasedAfterAMinute();
   }
 
-  /** An observer that slept cannot know what happened meanwhile. */
+  /** An instance that was suspended cannot know what happened in the meantime. */
   @Test
   void tenSecondEvaluationGapRestartsReleaseDelay() throws InterruptedException {
     evaluateForSeconds(55);
@@ -80,7 +80,7 @@ class PrimaryReconcilerOutageTest {
     assertThat(fixture.servers.log).containsExactly("release alpha");
   }
 
-  /** One that was told to leave recovery would not connect again. */
+  /** A standby that received a promotion request would not reconnect. */
   @Test
   void reattachesStandbysBeforeReleasingPrimary() throws InterruptedException {
     fixture.testCluster.detached("gamma", 1000);

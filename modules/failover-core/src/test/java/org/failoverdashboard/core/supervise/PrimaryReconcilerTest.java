@@ -125,7 +125,10 @@ class PrimaryReconcilerTest {
     assertThat(fixture.servers.log).containsExactly("fence alpha");
   }
 
-  /** Scenario 18: its leader slept, and took the writers away after the switchover was undone. */
+  /**
+   * Scenario 18. A suspended leader resumed and quiesced the primary after the switchover was
+   * rolled back.
+   */
   @Test
   void releasesPrimaryLeftQuiescedInNewTerm() throws InterruptedException {
     quiescePrimary();

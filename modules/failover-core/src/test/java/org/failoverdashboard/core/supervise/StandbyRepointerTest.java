@@ -114,7 +114,7 @@ class StandbyRepointerTest {
     assertThat(fixture.events.getFirst().reason()).contains("former primary wrote on timeline 1");
   }
 
-  /** It was away, or passed over, and had more than the one that was promoted. */
+  /** The standby was unavailable or skipped, and had more WAL than the promoted node. */
   @Test
   void reportsAStandbyThatMayHoldUniqueRows() {
     fixture.testCluster = failedOver().receivesNothing("gamma", 1001);
@@ -155,7 +155,7 @@ class StandbyRepointerTest {
     assertThat(fixture.servers.log).containsExactly("follow gamma");
   }
 
-  /** People made it one, and something else keeps it. */
+  /** An operator set up the cascade, and another tool maintains it. */
   @Test
   void doesNotRepointCascadingStandbyOnCurrentTimeline() {
     fixture.testCluster =
@@ -168,7 +168,7 @@ class StandbyRepointerTest {
     assertThat(fixture.repository.log).isEmpty();
   }
 
-  /** It followed alpha, was away when beta was promoted, and is fed by alpha again. */
+  /** Gamma followed alpha, was unavailable when beta was promoted, and streams from alpha again. */
   @Test
   void repointsAStandbyThatFollowsTheFormerPrimary() {
     fixture.testCluster = cascadingCluster();
@@ -213,7 +213,7 @@ class StandbyRepointerTest {
     assertThat(fixture.events).isEmpty();
   }
 
-  /** People turned gamma to beta themselves, which only its stream tells. */
+  /** An operator repointed gamma to beta, which shows only in its replication connection. */
   @Test
   void keepsCascadingReplicationSetUpAfterFollowingNewPrimary() {
     NodeId gamma = fixture.testCluster.node("gamma").id();

@@ -121,10 +121,10 @@ public final class SupervisorFixture
   public FailoverCircuitBreaker breaker() {
     MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
     return new FailoverCircuitBreaker(
-        massFailures, () -> regions, repository, emitter, Actor.observer("here"), this);
+        massFailures, () -> regions, repository, emitter, Actor.instance("here"), this);
   }
 
-  /** Of an observer that started a minute ago. */
+  /** Returns the factory of an instance that started a minute ago. */
   public SnapshotFactory snapshotFactory() {
     SnapshotFactory snapshotFactory =
         new SnapshotFactory(this, this, repository, repository, breaker(), this);
@@ -195,7 +195,7 @@ public final class SupervisorFixture
 
   public FailoverClaim switchoverClaim(String target) {
     FailoverClaim it = claim();
-    return new FailoverClaim(it.id(), it.incident(), 8, it.electorate(), it.token(), id(target));
+    return new FailoverClaim(it.id(), it.incident(), 8, it.topology(), it.token(), id(target));
   }
 
   /** Records that a failover has detached both standbys from alpha. */
@@ -337,7 +337,7 @@ public final class SupervisorFixture
     return "here";
   }
 
-  /** What is done beside something takes time only of whoever awaits it. */
+  /** A background task advances the clock only when it is awaited. */
   @Override
   public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
     startedTasks++;

@@ -6,12 +6,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of the mass-failover circuit breaker on one instance.
  *
- * @param observer the instance's name
+ * @param instance the instance's name
  * @param leads whether it is the leader instance, whose breaker blocks failovers
- * @param storm null if the breaker has not tripped
+ * @param massFailure null if the breaker has not tripped
  */
-public record CircuitBreakerState(String observer, boolean leads, @Nullable MassFailure storm) {
+public record CircuitBreakerState(
+    String instance, boolean leads, @Nullable MassFailure massFailure) {
   public boolean on() {
-    return storm != null;
+    return massFailure != null;
   }
 }

@@ -200,7 +200,8 @@ public final class HaproxyConfiguration {
 
   /**
    * The agent drains a standby that falls behind, and reports it as down once it has stopped
-   * replaying. Only HAProxy can tell whether it still reaches a standby, so it checks the port.
+   * replaying. Only HAProxy can determine whether it still reaches a standby, so it checks the
+   * port.
    */
   private String readSection(Cluster cluster, ClusterPort port) {
     String name = cluster.name() + ".read";

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster the cluster's name
  * @param target the standby's name; null for the best candidate
- * @param lifts the overridden guards
+ * @param overrides the overridden guards
  * @param expiresAt the latest start
  * @param endedAt null while pending or running
  * @param rule the rule that allowed or refused it; null while pending
@@ -32,10 +32,10 @@ public record Operation(
     Kind kind,
     State state,
     @Nullable String target,
-    @JsonProperty("lifts") List<String> lifts,
+    @JsonProperty("lifts") List<String> overrides,
     String reason,
-    @JsonProperty("ordered_by") Actor orderedBy,
-    @JsonProperty("ordered_at") Instant orderedAt,
+    @JsonProperty("ordered_by") Actor requestedBy,
+    @JsonProperty("ordered_at") Instant requestedAt,
     Instant expiresAt,
     @Nullable Instant endedAt,
     @Nullable String rule,
@@ -61,7 +61,7 @@ public record Operation(
   }
 
   public enum State {
-    /** It can lose data, and a second person has not approved it yet. */
+    /** It can lose data, and a second user has not approved it yet. */
     AWAITS_APPROVAL,
     /** It was denied or withdrawn. Nothing was changed. */
     DENIED,
@@ -81,10 +81,10 @@ public record Operation(
    * A step that was started.
    *
    * @param node the node's name
-   * @param observer the instance that last executed it
+   * @param instance the instance that last executed it
    */
   public record Step(
-      String step, String node, @JsonProperty("observer") String observer, Instant intendedAt) {}
+      String step, String node, @JsonProperty("observer") String instance, Instant intendedAt) {}
 
   /**
    * A second user's approval.
@@ -104,7 +104,7 @@ public record Operation(
       @Nullable String reason) {}
 
   public Operation {
-    lifts = List.copyOf(lifts);
+    overrides = List.copyOf(overrides);
     steps = List.copyOf(steps);
   }
 }

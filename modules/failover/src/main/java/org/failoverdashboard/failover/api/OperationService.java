@@ -21,17 +21,17 @@ public interface OperationService {
    *
    * @param cluster the cluster's name
    * @param target the name of a standby or standby cluster; null for the best candidate
-   * @param lifts the ids of the guards to override
+   * @param overrides the ids of the guards to override
    * @param reason required
    */
   record Request(
       String cluster,
       Operation.Kind kind,
       @Nullable String target,
-      List<String> lifts,
+      List<String> overrides,
       @Nullable String reason) {
     public Request {
-      lifts = List.copyOf(lifts);
+      overrides = List.copyOf(overrides);
     }
   }
 

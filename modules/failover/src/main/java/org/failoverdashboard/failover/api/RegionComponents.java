@@ -7,16 +7,16 @@ import java.util.Optional;
 /**
  * The Failover Dashboard components that are configured to be in a region.
  *
- * @param observers the instances in the region
- * @param observersElsewhere how many run in other regions
- * @param observersUnplaced how many have no configured region
+ * @param instances the instances in the region
+ * @param instancesElsewhere how many run in other regions
+ * @param instancesUnplaced how many have no configured region
  * @param controlDatabase whether it could not commit without the region
  * @param redis according to {@code FAILOVER_REDIS_REGION}
  */
 public record RegionComponents(
-    @JsonProperty("observers") List<ObserverThere> observers,
-    @JsonProperty("observers_elsewhere") int observersElsewhere,
-    @JsonProperty("observers_unplaced") int observersUnplaced,
+    @JsonProperty("observers") List<LocatedInstance> instances,
+    @JsonProperty("observers_elsewhere") int instancesElsewhere,
+    @JsonProperty("observers_unplaced") int instancesUnplaced,
     boolean controlDatabase,
     boolean redis) {
 
@@ -25,10 +25,10 @@ public record RegionComponents(
    *
    * @param leads whether it is the leader instance
    */
-  public record ObserverThere(String name, boolean leads) {}
+  public record LocatedInstance(String name, boolean leads) {}
 
   public RegionComponents {
-    observers = List.copyOf(observers);
+    instances = List.copyOf(instances);
   }
 
   /**
@@ -43,10 +43,10 @@ public record RegionComponents(
         instances.stream()
             .filter(it -> it.age().compareTo(RunningInstance.HEARTBEAT_TIMEOUT) < 0)
             .toList();
-    List<ObserverThere> there =
+    List<LocatedInstance> there =
         running.stream()
             .filter(it -> region.equals(it.region()))
-            .map(it -> new ObserverThere(it.name(), it.leads()))
+            .map(it -> new LocatedInstance(it.name(), it.leads()))
             .toList();
     int withoutRegionCount = (int) running.stream().filter(it -> it.region() == null).count();
     return new RegionComponents(

@@ -9,15 +9,15 @@ import org.failoverdashboard.core.api.GuardVeto;
  *
  * @param losing how many clusters would lose their primary
  * @param replaced how many of those would fail over automatically and accept writes
- * @param needSomebody the names of the others, and of clusters whose commits would block
+ * @param needAction the names of the others, and of clusters whose commits would block
  */
 public record RegionLoss(
     String region,
     long losing,
     long replaced,
-    @JsonProperty("need_somebody") List<String> needSomebody) {
+    @JsonProperty("need_somebody") List<String> needAction) {
   public RegionLoss {
-    needSomebody = List.copyOf(needSomebody);
+    needAction = List.copyOf(needAction);
   }
 
   public static RegionLoss of(String region, List<FailoverPrediction> affectedClusters) {

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param drill whether it is a drill; for a failure, whether it was entirely simulated
  * @param place the requested region or failure domain
  * @param regions the codes of all affected regions
- * @param orderedBy the requester; for a failure, the actor of the failovers
- * @param orderedAt for a failure, when it was first detected
- * @param held whether it is paused
+ * @param requestedBy the requester; for a failure, the actor of the failovers
+ * @param requestedAt for a failure, when it was first detected
+ * @param paused whether it is paused
  * @param closed whether promotions into these regions are blocked
  * @param endedAt null while a cluster is waiting or moving
  * @param clusters in execution order
@@ -27,10 +27,10 @@ public record RegionMove(
     String place,
     List<String> regions,
     String reason,
-    @JsonProperty("ordered_by") Actor orderedBy,
-    @JsonProperty("ordered_at") Instant orderedAt,
+    @JsonProperty("ordered_by") Actor requestedBy,
+    @JsonProperty("ordered_at") Instant requestedAt,
     Progress state,
-    @JsonProperty("held") boolean held,
+    @JsonProperty("held") boolean paused,
     boolean closed,
     @Nullable Instant endedAt,
     List<Member> clusters) {

@@ -24,8 +24,8 @@ public record ScheduledSwitchover(
     State state,
     @Nullable String target,
     String reason,
-    @JsonProperty("ordered_by") Actor orderedBy,
-    @JsonProperty("ordered_at") Instant orderedAt,
+    @JsonProperty("ordered_by") Actor requestedBy,
+    @JsonProperty("ordered_at") Instant requestedAt,
     Instant beginsAt,
     Instant endsAt,
     @Nullable Instant endedAt,
@@ -43,7 +43,18 @@ public record ScheduledSwitchover(
   /** Returns a copy with the current obstacle. */
   public ScheduledSwitchover blocked(@Nullable String blocker) {
     return new ScheduledSwitchover(
-        id, cluster, state, target, reason, orderedBy, orderedAt, beginsAt, endsAt, endedAt,
-        outcome, operation, blocker);
+        id,
+        cluster,
+        state,
+        target,
+        reason,
+        requestedBy,
+        requestedAt,
+        beginsAt,
+        endsAt,
+        endedAt,
+        outcome,
+        operation,
+        blocker);
   }
 }

@@ -48,7 +48,7 @@ public interface SwitchoverScheduler {
     }
 
     /** Returns the operation to submit when the switchover is due. */
-    public OperationService.Request order() {
+    public OperationService.Request toOperation() {
       return new OperationService.Request(
           cluster, Operation.Kind.SWITCHOVER, target, overrides, reason);
     }

@@ -24,10 +24,10 @@ public final class DecisionRecordFilter {
   private static final long MINUTE_NANOS = Duration.ofMinutes(1).toNanos();
   private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
 
-  private record Told(
+  private record Summary(
       String rule, Diagnosis.Kind diagnosis, List<String> vetoes, List<String> candidates) {}
 
-  private @Nullable Told lastRecorded;
+  private @Nullable Summary lastRecorded;
   private long troubleStartNanos;
   private long lastRecordedNanos;
   private int recordedCount;
@@ -58,7 +58,7 @@ public final class DecisionRecordFilter {
     return true;
   }
 
-  private boolean shouldRecordDuringTrouble(Told now, long nowNanos, BooleanSupplier rateLimit) {
+  private boolean shouldRecordDuringTrouble(Summary now, long nowNanos, BooleanSupplier rateLimit) {
     boolean firstRecord = lastRecorded == null;
     if ((!firstRecord && !isDue(now, nowNanos)) || !rateLimit.getAsBoolean()) {
       return false;
@@ -73,7 +73,7 @@ public final class DecisionRecordFilter {
     return true;
   }
 
-  private boolean isDue(Told now, long nowNanos) {
+  private boolean isDue(Summary now, long nowNanos) {
     long elapsedNanos = nowNanos - lastRecordedNanos;
     boolean decisionChanged = !Objects.equals(now, lastRecorded);
     return (decisionChanged && recordedCount < MAX_BURST)
@@ -88,8 +88,8 @@ public final class DecisionRecordFilter {
     return troubleNanos < HOUR_NANOS ? 10 * SECOND_NANOS : MINUTE_NANOS;
   }
 
-  private static Told summarize(DecisionSnapshot snapshot, Decision decision) {
-    return new Told(
+  private static Summary summarize(DecisionSnapshot snapshot, Decision decision) {
+    return new Summary(
         decision.rule(),
         snapshot.diagnosis().kind(),
         decision.vetoes().stream().map(GuardVeto::guard).toList(),

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a scheduled switchover starts, waits or is canceled.
  *
  * @param callOff the reason to cancel, or null
- * @param order whether to submit it now
+ * @param submit whether to submit it now
  */
-public record ScheduleDecision(@Nullable String callOff, boolean order) {
+public record ScheduleDecision(@Nullable String callOff, boolean submit) {
   /** A grace period, because permissions are loaded only every few seconds. */
   public static final Duration PERMISSION_GRACE = Duration.ofSeconds(10);
 

@@ -58,7 +58,7 @@ final class DecisionRecorder {
     this.eventSink = eventSink;
     this.fleetRateLimit = new TokenBucket(MAX_BURST, MAX_RECORDS_PER_SECOND, time.nanoTime());
     this.threads = threads;
-    this.instanceActor = Actor.observer(instanceName);
+    this.instanceActor = Actor.instance(instanceName);
     this.idGenerator = idGenerator;
     this.time = time;
   }

@@ -140,7 +140,7 @@ final class FailoverBeans {
         cipher,
         inventory,
         instance,
-        cluster -> reportRestoredTerm(cluster, Actor.observer(instance), emitter),
+        cluster -> reportRestoredTerm(cluster, Actor.instance(instance), emitter),
         batcher);
   }
 
@@ -170,7 +170,7 @@ final class FailoverBeans {
       Time time) {
     MassFailureDetector detector = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
     return new FailoverCircuitBreaker(
-        detector, inventory::regions, leadership, emitter, Actor.observer(instance), time);
+        detector, inventory::regions, leadership, emitter, Actor.instance(instance), time);
   }
 
   @Produces

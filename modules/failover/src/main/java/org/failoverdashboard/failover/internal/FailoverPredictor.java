@@ -112,7 +112,7 @@ final class FailoverPredictor implements PredictionService {
     Decision decision = ReadinessRules.predict(hypotheticalSnapshot, readiness);
     // An external failover manager also manages the synchronous standbys.
     Optional<String> waitReason =
-        readiness.watchedOnly()
+        readiness.monitorOnly()
             ? Optional.empty()
             : SynchronousQuorumCheck.whyWritesWait(hypotheticalSnapshot, decision);
     return new FailoverPrediction(

@@ -118,7 +118,7 @@ record FailoverTasks(
     List<Step> steps =
         List.of(
             new Step("read-circuit-breaker", breaker::pollReleases),
-            new Step("read-instances", () -> snapshots.observers(votes.observers())),
+            new Step("read-instances", () -> snapshots.instances(votes.instances())),
             new Step("read-host-access", hostAccess::refresh),
             new Step("read-failovers", supervisors::readRecords),
             new Step("maintain-logical-slots", logicalSlots::reconcile),

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.failover.api.RegionComponents.ObserverThere;
+import org.failoverdashboard.failover.api.RegionComponents.LocatedInstance;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +29,7 @@ class RegionComponentsTest {
 
     assertThat(components)
         .isEqualTo(
-            new RegionComponents(List.of(new ObserverThere("fra-1", true)), 1, 1, true, false));
+            new RegionComponents(List.of(new LocatedInstance("fra-1", true)), 1, 1, true, false));
   }
 
   @Test

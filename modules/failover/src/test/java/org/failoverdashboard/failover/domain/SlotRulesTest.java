@@ -245,7 +245,7 @@ class SlotRulesTest {
             new Renew(alpha, "gamma", "it was invalidated"));
   }
 
-  /** As people make them who leave out {@code immediately_reserve}. */
+  /** Such a slot results from omitting {@code immediately_reserve}. */
   @Test
   void recreatesASlotThatReservesNoWal() {
     setUpAllSlots();
@@ -286,7 +286,7 @@ class SlotRulesTest {
     assertThat(tasks()).singleElement().isInstanceOf(Renew.class);
   }
 
-  /** An old primary that was stopped in order comes back with the slot of whoever leads by now. */
+  /** A former primary that was shut down cleanly returns with the slot of the current primary. */
   @Test
   void clearsTheXminOfThePrimarysSlotOnAStandby() {
     setUpAllSlots();

@@ -126,7 +126,7 @@ class CircuitBreakerReleaseIT extends LeaderClusterFixture {
     return massFailures;
   }
 
-  /** Nobody elsewhere could testify. */
+  /** Reports a dead primary that has no witness in another region. */
   private void reportDeadPrimary(MassFailureDetector massFailures, int number) {
     Cluster template = cluster();
     ClusterId id = new ClusterId(new UUID(0, number));
@@ -145,7 +145,7 @@ class CircuitBreakerReleaseIT extends LeaderClusterFixture {
     SystemTime time = new SystemTime();
     UuidV7 ids = new UuidV7(time, new SecureRandom());
     EventEmitter emitter = new EventEmitter(events::add, ids, time);
-    Actor actor = Actor.observer(instanceName);
+    Actor actor = Actor.instance(instanceName);
     return new JdbcCircuitBreakerService(
         new FailoverCircuitBreaker(massFailures, List::of, lease, emitter, actor, time),
         database,

@@ -66,7 +66,7 @@ class DrillMarkerTest {
             "cluster:orders",
             type,
             NOW,
-            Actor.observer("one"),
+            Actor.instance("one"),
             new UUID(0, 2),
             "it is gone",
             Map.of("primary", "orders-eu"));

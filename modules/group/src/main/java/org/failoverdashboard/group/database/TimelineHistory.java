@@ -21,7 +21,10 @@ record TimelineHistory(PostgresSettings settings) {
   private static final Pattern WAL_FILE = Pattern.compile("[0-9A-F]{8}(\\.history|[0-9A-F]{16})");
   private static final int PAGE_BYTES = 8_192;
 
-  /** Of xlp_pageaddr in a page header. It tells WAL from the old content of a recycled file. */
+  /**
+   * The offset of xlp_pageaddr in a page header. That field distinguishes WAL from the old content
+   * of a recycled file.
+   */
   private static final int PAGE_ADDRESS_OFFSET = 8;
 
   static long forkLsn(String historyLine) {

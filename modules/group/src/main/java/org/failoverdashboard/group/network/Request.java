@@ -11,7 +11,7 @@ public enum Request {
   PROPOSE,
   COMMIT,
   INSTALL_SECRETS,
-  /** Tells a member that a recovery has replaced its group. */
+  /** Notifies a member that a recovery has replaced its group. */
   RETIRE,
   /** A tunnel to PostgreSQL for a client. */
   DATABASE,

@@ -85,8 +85,8 @@ class HistoryTasks {
 
   private void checkProtection() throws SQLException {
     if (instances.all().stream().anyMatch(instance -> instance.here() && instance.leads())) {
-      dependents.report(Actor.observer(monitoring.instanceName()), events::fire);
-      protection.check(Actor.observer(monitoring.instanceName()), events::fire);
+      dependents.report(Actor.instance(monitoring.instanceName()), events::fire);
+      protection.check(Actor.instance(monitoring.instanceName()), events::fire);
     }
   }
 

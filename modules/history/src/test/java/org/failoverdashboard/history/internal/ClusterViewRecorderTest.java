@@ -24,7 +24,7 @@ class ClusterViewRecorderTest {
   private final EventRecorder events =
       new EventRecorder(new RecentHistory(RecentHistory.Listener.NONE), queue);
   private final ClusterViewRecorder recorder =
-      new ClusterViewRecorder(events, new NothingWatched(), "fra-1", UUID::randomUUID, time);
+      new ClusterViewRecorder(events, new NothingMonitored(), "fra-1", UUID::randomUUID, time);
 
   @Test
   void recordsViewWithTimestampSentToBrowsers() throws InterruptedException {
@@ -38,7 +38,7 @@ class ClusterViewRecorderTest {
         .containsExactly(changed.at());
   }
 
-  private static final class NothingWatched implements LiveClusterViews {
+  private static final class NothingMonitored implements LiveClusterViews {
     @Override
     public List<ClusterView> clusters() {
       return List.of();

@@ -33,7 +33,7 @@ import org.failoverdashboard.regions.api.errors.StaleVersionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What several people write on the same thing at the same time. */
+/** Tests concurrent writes to the same note by several users. */
 @Tag("storage")
 class DefaultIncidentNoteServiceIT extends StoredHistory {
   @Test
@@ -51,7 +51,7 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
   @Test
   void onlyOneConcurrentFollowUpCompletionSucceeds() throws Exception {
     UUID incident = events.nextId();
-    try (TestObserver instance = new TestObserver(controlDatabase, 1_000);
+    try (RecordingInstance instance = new RecordingInstance(controlDatabase, 1_000);
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       instance.record(events.phaseEvent(incident, IncidentPhase.SUSPECTED, 0, Map.of()));
       DefaultIncidentNoteService notes = noteService(instance);
@@ -90,8 +90,8 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
                     events.phaseEvent(newerId, IncidentPhase.RECOVERED, 1, Map.of())))
             .toArray(DomainEvent[]::new));
 
-    try (TestObserver instance = new TestObserver(controlDatabase, 1_000)) {
-      TestObserver.await(() -> !instance.recent.openIncidents().isEmpty());
+    try (RecordingInstance instance = new RecordingInstance(controlDatabase, 1_000)) {
+      RecordingInstance.await(() -> !instance.recent.openIncidents().isEmpty());
       assertThat(instance.recent.openIncidents())
           .singleElement()
           .matches(Incident::awaitingProtection);
@@ -103,11 +103,11 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
               controlDatabase.dataSource(),
               events::nextId,
               TIME)
-          .check(Actor.observer("test"), instance::record);
+          .check(Actor.instance("test"), instance::record);
       instance.awaitWritten();
     }
-    try (TestObserver instance = new TestObserver(controlDatabase, 1_000)) {
-      TestObserver.await(() -> !instance.recent.openIncidents().isEmpty());
+    try (RecordingInstance instance = new RecordingInstance(controlDatabase, 1_000)) {
+      RecordingInstance.await(() -> !instance.recent.openIncidents().isEmpty());
       assertThat(instance.recent.openIncidents())
           .singleElement()
           .matches(incident -> incident.lossUnreviewed() && !incident.awaitingProtection());
@@ -133,7 +133,7 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
             (_, method, _) -> method.getReturnType() == List.class ? List.of() : Optional.empty()));
   }
 
-  private DefaultIncidentNoteService noteService(TestObserver instance) {
+  private DefaultIncidentNoteService noteService(RecordingInstance instance) {
     return new DefaultIncidentNoteService(
         instance.incidentService,
         id -> reader.ofIncident(id).stream().map(StoredEvent::recorded).toList(),

@@ -108,7 +108,7 @@ class DiskJournalTest {
   void secondProcessCannotOpenFile() throws IOException {
     try (DiskJournal journal = open(LARGE_CAPACITY)) {
       append(journal, "a");
-      // In one JVM the same file cannot be locked twice, which is told otherwise.
+      // Within one JVM, locking the same file twice fails with a different exception.
       assertThatThrownBy(() -> open(LARGE_CAPACITY)).isInstanceOf(Exception.class);
     }
   }

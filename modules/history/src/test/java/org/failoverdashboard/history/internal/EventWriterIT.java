@@ -30,7 +30,7 @@ class EventWriterIT extends StoredHistory {
 
   @Test
   void eventIsCachedImmediatelyAndGetsItsPositionOnceStored() throws Exception {
-    try (TestObserver instance = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
+    try (RecordingInstance instance = new RecordingInstance(controlDatabase, QUEUE_CAPACITY)) {
       DomainEvent event = events.numberedEvent(1);
       instance.record(event);
       assertThat(instance.log.recent(1)).extracting(RecordedEvent::event).containsExactly(event);
@@ -47,12 +47,12 @@ class EventWriterIT extends StoredHistory {
   void writesEventsOnceInOrderDespiteDatabaseCrashes() throws Exception {
     int killCount = 3;
     int eventsPerKill = 400;
-    try (TestObserver instance = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
+    try (RecordingInstance instance = new RecordingInstance(controlDatabase, QUEUE_CAPACITY)) {
       for (int kill = 0; kill < killCount; kill++) {
         record(instance, kill * eventsPerKill, eventsPerKill / 2);
         controlDatabase.kill();
         record(instance, kill * eventsPerKill + eventsPerKill / 2, eventsPerKill / 2);
-        TestObserver.await(() -> !instance.backlog.status().storing());
+        RecordingInstance.await(() -> !instance.backlog.status().storing());
         controlDatabase.start();
         instance.awaitWritten();
       }
@@ -68,11 +68,11 @@ class EventWriterIT extends StoredHistory {
   @Test
   void dropsAndCountsOnlyEventsBeyondQueueCapacity() throws Exception {
     int capacity = 10;
-    try (TestObserver instance = new TestObserver(controlDatabase, capacity)) {
+    try (RecordingInstance instance = new RecordingInstance(controlDatabase, capacity)) {
       instance.awaitWritten();
       controlDatabase.kill();
       record(instance, 0, 1);
-      TestObserver.await(() -> !instance.backlog.status().storing());
+      RecordingInstance.await(() -> !instance.backlog.status().storing());
       record(instance, 1, capacity - 1 + 7);
 
       assertThat(instance.backlog.status().lost()).isEqualTo(7);
@@ -86,7 +86,7 @@ class EventWriterIT extends StoredHistory {
 
   @Test
   void unstorableEventDoesNotBlockOthers() throws Exception {
-    try (TestObserver instance = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
+    try (RecordingInstance instance = new RecordingInstance(controlDatabase, QUEUE_CAPACITY)) {
       instance.record(events.event("stream\0", "test.poison", Map.of()));
       instance.record(events.event("system", "test.poison", Map.of("not", new Object())));
       record(instance, 0, 2);
@@ -101,7 +101,7 @@ class EventWriterIT extends StoredHistory {
   void durableEventsAreInStoreOrJournalAfterRestart(@TempDir Path directory) throws Exception {
     Duration timeout = Duration.ofSeconds(30);
     EventJournal journal = EventJournal.in(directory, 1_000_000);
-    TestObserver instance = new TestObserver(controlDatabase, QUEUE_CAPACITY, journal);
+    RecordingInstance instance = new RecordingInstance(controlDatabase, QUEUE_CAPACITY, journal);
     instance.record(events.numberedEvent(0));
     assertThat(instance.durability.awaitDurable(0, timeout)).isTrue();
     assertThat(storedNumbers()).containsExactly(0);
@@ -113,8 +113,9 @@ class EventWriterIT extends StoredHistory {
     journal.close();
     controlDatabase.start();
 
-    try (TestObserver next =
-        new TestObserver(controlDatabase, QUEUE_CAPACITY, EventJournal.in(directory, 1_000_000))) {
+    try (RecordingInstance next =
+        new RecordingInstance(
+            controlDatabase, QUEUE_CAPACITY, EventJournal.in(directory, 1_000_000))) {
       next.awaitWritten();
     }
     assertThat(storedNumbers()).containsExactly(0, 1);
@@ -123,7 +124,7 @@ class EventWriterIT extends StoredHistory {
   @Test
   void bufferedOrLostEventsAreNotReportedDurable() throws Exception {
     Duration shortTimeout = Duration.ofMillis(200);
-    try (TestObserver instance = new TestObserver(controlDatabase, 1)) {
+    try (RecordingInstance instance = new RecordingInstance(controlDatabase, 1)) {
       instance.awaitWritten();
       long before = instance.durability.lost();
       controlDatabase.kill();
@@ -140,13 +141,13 @@ class EventWriterIT extends StoredHistory {
   @Test
   void incidentContinuesAfterRestart() throws Exception {
     UUID id = events.nextId();
-    try (TestObserver before = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
+    try (RecordingInstance before = new RecordingInstance(controlDatabase, QUEUE_CAPACITY)) {
       before.record(
           events.phaseEvent(id, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu")));
       before.record(events.phaseEvent(id, IncidentPhase.CONFIRMED, 12, Map.of()));
       before.awaitWritten();
     }
-    try (TestObserver after = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
+    try (RecordingInstance after = new RecordingInstance(controlDatabase, QUEUE_CAPACITY)) {
       after.record(events.phaseEvent(id, IncidentPhase.STREAMING_AGAIN, 90, Map.of()));
       after.awaitWritten();
 
@@ -163,13 +164,13 @@ class EventWriterIT extends StoredHistory {
   @Test
   void seesEventsRecordedByAnotherInstance() throws Exception {
     UUID id = events.nextId();
-    try (TestObserver firstInstance = new TestObserver(controlDatabase, QUEUE_CAPACITY);
-        TestObserver other = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
+    try (RecordingInstance firstInstance = new RecordingInstance(controlDatabase, QUEUE_CAPACITY);
+        RecordingInstance other = new RecordingInstance(controlDatabase, QUEUE_CAPACITY)) {
       other.awaitWritten();
       firstInstance.record(
           events.phaseEvent(id, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu")));
 
-      TestObserver.await(() -> !other.notifiedEvents.isEmpty());
+      RecordingInstance.await(() -> !other.notifiedEvents.isEmpty());
       assertThat(other.incidentService.running()).extracting(Incident::id).containsExactly(id);
       assertThat(other.log.recent(1)).isEqualTo(other.log.page(null, null, 1));
     }
@@ -181,19 +182,21 @@ class EventWriterIT extends StoredHistory {
       throws Exception {
     Path savedDirectory = directory.resolve("kept");
     EventJournal journal = EventJournal.in(savedDirectory, 1_000_000);
-    TestObserver killedInstance = new TestObserver(controlDatabase, QUEUE_CAPACITY, journal);
+    RecordingInstance killedInstance =
+        new RecordingInstance(controlDatabase, QUEUE_CAPACITY, journal);
     record(killedInstance, 0, 100);
     killedInstance.awaitWritten();
     controlDatabase.kill();
     record(killedInstance, 100, 900);
-    TestObserver.await(() -> killedInstance.backlog.status().journaled() == 900);
+    RecordingInstance.await(() -> killedInstance.backlog.status().journaled() == 900);
     killedInstance.kill();
     journal.close();
 
     controlDatabase.start();
     EventJournal recoveredJournal = EventJournal.in(savedDirectory, 1_000_000);
     assertThat(recoveredJournal.size()).isEqualTo(900);
-    try (TestObserver next = new TestObserver(controlDatabase, QUEUE_CAPACITY, recoveredJournal)) {
+    try (RecordingInstance next =
+        new RecordingInstance(controlDatabase, QUEUE_CAPACITY, recoveredJournal)) {
       record(next, 1_000, 100);
       next.awaitWritten();
       assertThat(next.backlog.status().lost()).isZero();
@@ -216,8 +219,8 @@ class EventWriterIT extends StoredHistory {
     for (int run = 0; run < 2; run++) {
       Files.write(journalFile, before);
       EventJournal reopenedJournal = EventJournal.in(directory, 1_000_000);
-      try (TestObserver instance =
-          new TestObserver(controlDatabase, QUEUE_CAPACITY, reopenedJournal)) {
+      try (RecordingInstance instance =
+          new RecordingInstance(controlDatabase, QUEUE_CAPACITY, reopenedJournal)) {
         instance.awaitWritten();
       }
       reopenedJournal.close();
@@ -230,11 +233,11 @@ class EventWriterIT extends StoredHistory {
   void countsEventsLostWhenJournalAndQueueAreFull(@TempDir Path directory) throws Exception {
     int capacity = 10;
     EventJournal journal = EventJournal.in(directory, 4_000);
-    try (TestObserver instance = new TestObserver(controlDatabase, capacity, journal)) {
+    try (RecordingInstance instance = new RecordingInstance(controlDatabase, capacity, journal)) {
       instance.awaitWritten();
       controlDatabase.kill();
       record(instance, 0, 5);
-      TestObserver.await(() -> instance.backlog.status().journaled() == 5);
+      RecordingInstance.await(() -> instance.backlog.status().journaled() == 5);
       record(instance, 5, 195);
 
       long lostCount = instance.backlog.status().lost();
@@ -249,7 +252,7 @@ class EventWriterIT extends StoredHistory {
     journal.close();
   }
 
-  private void record(TestObserver instance, int from, int count) {
+  private void record(RecordingInstance instance, int from, int count) {
     IntStream.range(from, from + count).mapToObj(events::numberedEvent).forEach(instance::record);
   }
 

@@ -60,7 +60,7 @@ final class HistoryDatabase implements AutoCloseable {
     return source(DATABASE, APPLICATION_ROLE);
   }
 
-  /** As whoever migrates does. */
+  /** Connects as the owner role, as migrations do. */
   DataSource ownerDataSource() {
     return source(DATABASE, OWNER_ROLE);
   }
@@ -120,7 +120,7 @@ final class HistoryDatabase implements AutoCloseable {
     }
 
     void start() throws InterruptedException {
-      TestObserver.await(() -> tryStart(server));
+      RecordingInstance.await(() -> tryStart(server));
     }
 
     @Override
@@ -131,7 +131,7 @@ final class HistoryDatabase implements AutoCloseable {
 
   /** After a kill the dying children may hold the shared memory a moment longer. */
   void start() throws InterruptedException {
-    TestObserver.await(() -> tryStart(server));
+    RecordingInstance.await(() -> tryStart(server));
   }
 
   private static boolean tryStart(PostgresServer server) {
@@ -158,7 +158,9 @@ final class HistoryDatabase implements AutoCloseable {
         "update event_keeping set days = 731, cut = null, finished = true");
   }
 
-  /** Changes what nobody may, as only a superuser or the owner can: without the triggers. */
+  /**
+   * Runs statements with the protective triggers disabled, as only a superuser or the owner can.
+   */
   void tamper(String... statements) throws SQLException {
     execute("alter table event disable trigger user");
     execute(statements);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class IncidentMergeIT extends StoredHistory {
   private final IdGenerator ids = new UuidV7(new SystemTime(), new Random(1));
   private final Instant start = new SystemTime().now().minusSeconds(600);
-  private TestObserver instance;
+  private RecordingInstance instance;
 
   /** One instance's incident. */
   private final class Source {
@@ -48,7 +48,7 @@ class IncidentMergeIT extends StoredHistory {
                 "cluster:orders",
                 "incident." + phase,
                 start.plusSeconds(second),
-                Actor.observer(name),
+                Actor.instance(name),
                 id,
                 phase,
                 Map.of("primary", "a", "isolated", isolated)));
@@ -61,7 +61,7 @@ class IncidentMergeIT extends StoredHistory {
   @BeforeEach
   void startInstance() throws SQLException {
     controlDatabase.execute("delete from lease");
-    instance = new TestObserver(controlDatabase, 100);
+    instance = new RecordingInstance(controlDatabase, 100);
   }
 
   @AfterEach
@@ -168,7 +168,7 @@ class IncidentMergeIT extends StoredHistory {
             "region:eu",
             "incident.suspected",
             start.plusSeconds(35),
-            Actor.observer("one"),
+            Actor.instance("one"),
             degradation.id,
             "slow",
             Map.of(

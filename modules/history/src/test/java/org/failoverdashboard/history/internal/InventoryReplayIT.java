@@ -87,7 +87,7 @@ class InventoryReplayIT extends StoredHistory {
     InventoryVerification verification =
         StandaloneHistory.verifyInventory(controlDatabase.dataSource());
 
-    assertThat(verification.told())
+    assertThat(verification.replayed())
         .isEqualTo(verification.stored())
         .contains("\"primary\":\"node-2\"");
     assertThat(verification.consistent()).isTrue();
@@ -97,7 +97,7 @@ class InventoryReplayIT extends StoredHistory {
   void replayStillMatchesAfterRetentionPurge() throws SQLException {
     EventRetention retention =
         new EventRetention(controlDatabase.dataSource(), "here", idGenerator, TIME);
-    String before = StandaloneHistory.verifyInventory(controlDatabase.dataSource()).told();
+    String before = StandaloneHistory.verifyInventory(controlDatabase.dataSource()).replayed();
 
     for (int days : List.of(731, 450, 350, 200)) {
       Sql.execute(controlDatabase.ownerDataSource(), "update event_keeping set days = " + days);
@@ -105,7 +105,7 @@ class InventoryReplayIT extends StoredHistory {
 
       InventoryVerification verification =
           StandaloneHistory.verifyInventory(controlDatabase.dataSource());
-      assertThat(verification.told())
+      assertThat(verification.replayed())
           .as("%s days", days)
           .isEqualTo(before)
           .isEqualTo(verification.stored());

@@ -50,7 +50,7 @@ class JdbcAuditLogIT extends StoredHistory {
             "A fibre was cut",
             Map.of("name", "orders")),
         auditEvent(
-            1, Actor.observer("lab"), "cluster:orders", "node.state_changed", "cut off", Map.of()),
+            1, Actor.instance("lab"), "cluster:orders", "node.state_changed", "cut off", Map.of()),
         auditEvent(
             2,
             BOT,
@@ -96,7 +96,8 @@ class JdbcAuditLogIT extends StoredHistory {
   }
 
   /**
-   * Of one person words are found by that one's name as well; who is only spoken of did nothing.
+   * The actor filter uses the word index as well. An event that only mentions the user does not
+   * match.
    */
   @ParameterizedTest
   @ValueSource(

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 @Tag("storage")
 class JdbcPointInTimeServiceIT extends StoredHistory {
   private final Instant start = TIME.now().minus(Duration.ofMinutes(10));
-  private TestObserver instance;
+  private RecordingInstance instance;
   private JdbcPointInTimeService service;
 
   @BeforeAll
@@ -54,7 +54,7 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
     controlDatabase.execute("truncate sample, sample_series");
     new SamplePartitions(controlDatabase.dataSource())
         .make(SampleResolution.RAW, start, TIME.now());
-    instance = new TestObserver(controlDatabase, 10_000);
+    instance = new RecordingInstance(controlDatabase, 10_000);
   }
 
   @AfterEach
@@ -88,10 +88,10 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
             new NodeSample(TestViews.STANDBY, atSecond(101), true, 99L, 9.0, 9.0, 1.0)));
 
     PastCluster pastCluster = service.cluster("orders", atSecond(100.5)).orElseThrow();
-    assertThat(pastCluster.watched()).isTrue();
+    assertThat(pastCluster.monitored()).isTrue();
     assertThat(pastCluster.nodes().get(1).numbers())
         .isEqualTo(new SampledMetrics(atSecond(100), 77L, 2.5, 20.25));
-    assertThat(service.cluster("orders", atSecond(200)).orElseThrow().watched()).isFalse();
+    assertThat(service.cluster("orders", atSecond(200)).orElseThrow().monitored()).isFalse();
   }
 
   @Test
@@ -109,7 +109,7 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
         .extracting(PastCluster::name)
         .containsExactly("billing", "orders");
     assertThat(pastFleet.clusters())
-        .extracting(PastCluster::observer)
+        .extracting(PastCluster::instance)
         .containsExactly("there", "here");
     assertThat(pastFleet.regions()).hasSize(1);
     assertThat(service.fleet(atSecond(3.5)).clusters())
@@ -191,7 +191,7 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
         .orElseThrow()
         .frames()
         .getFirst()
-        .observer();
+        .instance();
   }
 
   private Kind diagnosisAt(double second) {

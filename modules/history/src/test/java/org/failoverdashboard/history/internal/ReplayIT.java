@@ -25,8 +25,8 @@ import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Whoever starts has no projection: what it makes of the store must be what was seen live, byte for
- * byte.
+ * A starting instance rebuilds its projection from the store. The result must match the live
+ * projection byte for byte.
  */
 @Tag("storage")
 class ReplayIT extends StoredHistory {
@@ -38,7 +38,7 @@ class ReplayIT extends StoredHistory {
     long seed = Long.getLong("history.seed", repetition.getCurrentRepetition());
     OUT.println("ReplayIT: -Dhistory.seed=" + seed);
     Map<UUID, String> liveJson;
-    try (TestObserver instance = new TestObserver(controlDatabase, 10_000)) {
+    try (RecordingInstance instance = new RecordingInstance(controlDatabase, 10_000)) {
       Story story = new Story(seed);
       for (int i = 0; i < EVENT_COUNT; i++) {
         instance.record(story.nextRandomEvent());
@@ -47,7 +47,7 @@ class ReplayIT extends StoredHistory {
       liveJson = instance.incidentsAsJson();
     }
 
-    try (TestObserver newInstance = new TestObserver(controlDatabase, 10_000)) {
+    try (RecordingInstance newInstance = new RecordingInstance(controlDatabase, 10_000)) {
       newInstance.awaitWritten();
 
       assertThat(newInstance.incidentsAsJson()).isEqualTo(liveJson);

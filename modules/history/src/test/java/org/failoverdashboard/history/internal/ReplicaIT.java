@@ -67,7 +67,7 @@ class ReplicaIT {
 
     AuditQuery query = new AuditQuery(null, null, null, null, AuditQuery.words("kernel"));
     JdbcAuditLog audit = new JdbcAuditLog(source);
-    TestObserver.await(() -> !audit.page(query, null, 5).isEmpty());
+    RecordingInstance.await(() -> !audit.page(query, null, 5).isEmpty());
     assertThat(isStandby()).isTrue();
     assertThat(currentReadSource().behind()).isLessThan(MAX_LAG);
     assertThat(currentReadSource().why()).isEmpty();
@@ -77,7 +77,7 @@ class ReplicaIT {
   void idlePrimaryDoesNotMakeReplicaStale() throws Exception {
     awaitReplica();
     long startNanos = TIME.nanoTime();
-    TestObserver.await(() -> TIME.nanoTime() - startNanos > MAX_LAG.multipliedBy(2).toNanos());
+    RecordingInstance.await(() -> TIME.nanoTime() - startNanos > MAX_LAG.multipliedBy(2).toNanos());
     source.check();
 
     assertThat(currentReadSource().replica()).isTrue();
@@ -90,7 +90,7 @@ class ReplicaIT {
     standby.execute("select pg_wal_replay_pause()");
     try {
       controlDatabase.execute("create table written_meanwhile ()");
-      TestObserver.await(() -> {
+      RecordingInstance.await(() -> {
         source.check();
         return !currentReadSource().replica();
       });
@@ -108,7 +108,7 @@ class ReplicaIT {
   void replicaCountsAsStaleWhenLagChecksStop() throws Exception {
     awaitReplica();
 
-    TestObserver.await(() -> !currentReadSource().replica());
+    RecordingInstance.await(() -> !currentReadSource().replica());
     assertThat(isStandby()).isFalse();
   }
 
@@ -133,7 +133,7 @@ class ReplicaIT {
     awaitReplica();
     controlDatabase.kill();
     try {
-      TestObserver.await(() -> {
+      RecordingInstance.await(() -> {
         source.check();
         return !currentReadSource().why().isEmpty();
       });
@@ -168,7 +168,7 @@ class ReplicaIT {
   }
 
   private void awaitReplica() throws InterruptedException {
-    TestObserver.await(() -> {
+    RecordingInstance.await(() -> {
       source.check();
       return currentReadSource().replica() && currentReadSource().why().isEmpty();
     });

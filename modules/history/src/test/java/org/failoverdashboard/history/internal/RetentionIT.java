@@ -168,7 +168,7 @@ class RetentionIT extends StoredHistory {
     assertThat(queryText("select oldest_open_incident(now()) is not null"))
         .isEqualTo(open ? "t" : "f");
     assertThat(retention.purge() == 0).isEqualTo(open);
-    // Of a cluster that is gone nobody can end it.
+    // The incident of a deleted cluster can never end, so it does not count as open.
     controlDatabase.execute("truncate cluster cascade");
     assertThat(queryText("select oldest_open_incident(now()) is null")).isEqualTo("t");
   }
@@ -195,7 +195,10 @@ class RetentionIT extends StoredHistory {
         .isEqualTo("2");
   }
 
-  /** Whoever told it is gone, or the control database was restored to a moment before its end. */
+  /**
+   * The instance that recorded the incident is gone, or the control database was restored to a time
+   * before the incident ended.
+   */
   @Test
   void abandonedIncidentEndsAtTheTimeTheClusterRecovered() throws SQLException {
     appendView(4, "there", TestViews.healthyView());
@@ -252,7 +255,7 @@ class RetentionIT extends StoredHistory {
 
   @Test
   void newInstanceSeesSameHistoryAfterPurge() throws Exception {
-    try (TestObserver instance = new TestObserver(controlDatabase, 10_000)) {
+    try (RecordingInstance instance = new RecordingInstance(controlDatabase, 10_000)) {
       for (int day = 1_000; day > 0; day -= 9) {
         UUID incident = idGenerator.next();
         for (IncidentPhase phase :
@@ -264,9 +267,9 @@ class RetentionIT extends StoredHistory {
       instance.awaitWritten();
       Map<UUID, String> before = instance.incidentsAsJson();
       assertThat(retention.purge()).isGreaterThan(50);
-      TestObserver.await(() -> instance.incidentService.recent(500).size() < before.size());
+      RecordingInstance.await(() -> instance.incidentService.recent(500).size() < before.size());
 
-      try (TestObserver newInstance = new TestObserver(controlDatabase, 10_000)) {
+      try (RecordingInstance newInstance = new RecordingInstance(controlDatabase, 10_000)) {
         newInstance.awaitWritten();
         Map<UUID, String> after = newInstance.incidentsAsJson();
         assertThat(after).isEqualTo(instance.incidentsAsJson()).hasSizeGreaterThan(70);
@@ -430,7 +433,7 @@ class RetentionIT extends StoredHistory {
 
   private String incidentJson(UUID incident) throws SQLException {
     try {
-      return TestObserver.JSON.writeValueAsString(incident(incident));
+      return RecordingInstance.JSON.writeValueAsString(incident(incident));
     } catch (JsonProcessingException e) {
       throw new AssertionError(e);
     }

@@ -41,11 +41,11 @@ class SampleWriterIT {
       SampleWriter writer = writer(controlDatabase, queue, journal);
       Thread thread = Thread.ofVirtual().start(writer);
       queue.offer(samples(start, 0, 1_000));
-      TestObserver.await(() -> writer.status().waiting() == 0 && writer.status().storing());
+      RecordingInstance.await(() -> writer.status().waiting() == 0 && writer.status().storing());
       assertThat(pauseCount).as("although no partition had been created").hasValue(0);
       controlDatabase.kill();
       queue.offer(samples(start, 1_000, 2_000));
-      TestObserver.await(() -> writer.status().journaled() == 2_000);
+      RecordingInstance.await(() -> writer.status().journaled() == 2_000);
       thread.interrupt();
       thread.join();
       journal.close();
@@ -57,7 +57,7 @@ class SampleWriterIT {
         SampleWriter next = writer(controlDatabase, nextQueue, recoveredJournal);
         nextQueue.offer(samples(start, 3_000, 5_001));
         Thread nextThread = Thread.ofVirtual().start(next);
-        TestObserver.await(() -> next.status().waiting() == 0 && next.status().storing());
+        RecordingInstance.await(() -> next.status().waiting() == 0 && next.status().storing());
         assertThat(next.status().lost()).isEqualTo(1);
         next.stop();
         nextThread.join();

@@ -174,7 +174,7 @@ record LabCommands(Lab lab, LabSimulations simulations) {
           return number;
         }
       } catch (NumberFormatException e) {
-        // told below
+        // Reported below.
       }
       throw new LabException(
           "Parameter " + name + " must be a positive number, not " + value + ".");

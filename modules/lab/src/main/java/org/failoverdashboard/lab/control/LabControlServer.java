@@ -126,7 +126,7 @@ public final class LabControlServer implements AutoCloseable {
     }
   }
 
-  /** By {@code cluster/node} where observers reach each; asks no server. */
+  /** Returns the address that instances use for each {@code cluster/node}. It queries no server. */
   private Map<String, String> nodeAddresses() {
     Map<String, String> addresses = new LinkedHashMap<>();
     for (LabCluster cluster : lab.clusters()) {

@@ -14,7 +14,7 @@ enum LabFault {
   SILENCE,
   /** An outage that comes and goes. */
   FLAPPING,
-  /** The nodes do not hear each other; observers and clients hear all. */
+  /** The nodes cannot reach each other. Instances and clients still reach all of them. */
   PARTITION,
   /** Packets are delayed in every other second. A proxy cannot drop them. */
   DEGRADATION;
@@ -36,7 +36,7 @@ enum LabFault {
     throw new LabException("The lab cannot simulate " + name + ".");
   }
 
-  /** Whether observers and clients are concerned too. */
+  /** Whether the fault also affects instances and clients. */
   boolean affectsClients() {
     return switch (this) {
       case OUTAGE, SILENCE, FLAPPING, DEGRADATION -> true;

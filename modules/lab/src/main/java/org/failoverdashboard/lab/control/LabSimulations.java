@@ -116,18 +116,18 @@ final class LabSimulations implements AutoCloseable {
   }
 
   /**
-   * A link that a simulation concerns.
+   * A link that a simulation affects.
    *
-   * @param peer the node that streams through the proxy; null for whoever does
+   * @param peer the node that streams through the proxy; null for any
    */
   private record SimulatedLink(FaultProxy proxy, @Nullable String peer) {
 
     /**
-     * All that is meant by {@code cluster} and {@code node}: its links to the other nodes, and
-     * those to observers where the fault reaches them; narrowed by {@code peer} to the link between
-     * two nodes, or by {@code outside} to those that leave a region.
+     * Returns the links selected by {@code cluster} and {@code node}. These are its links to the
+     * other nodes, and to instances if the fault affects them. {@code peer} selects only the link
+     * between two nodes, and {@code outside} only the links that leave a region.
      *
-     * @throws LabException when there is no such node
+     * @throws LabException if there is no such node
      */
     static List<SimulatedLink> affectedLinks(Lab lab, LabFault fault, Parameters parameters) {
       LabCluster cluster = lab.cluster(parameters.required("cluster"));

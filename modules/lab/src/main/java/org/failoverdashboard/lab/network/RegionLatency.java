@@ -48,7 +48,7 @@ public final class RegionLatency {
     return Duration.ofMillis(roundTripMs).dividedBy(2);
   }
 
-  /** Gives every link of the cluster its latency; observers and clients stand in one region. */
+  /** Sets the latency of every link of the cluster. Instances and clients are in one region. */
   public static void apply(LabCluster cluster, String instanceRegion) {
     for (LabNode node : cluster.nodes()) {
       node.clientProxy().latency(oneWay(instanceRegion, node.region()));

@@ -177,6 +177,6 @@ public final class BackupCommand implements LauncherCommand {
             .formatted(
                 firstDifference.path(),
                 Objects.requireNonNullElse(firstDifference.stored(), "absent"),
-                Objects.requireNonNullElse(firstDifference.told(), "absent"));
+                Objects.requireNonNullElse(firstDifference.replayed(), "absent"));
   }
 }

@@ -58,7 +58,7 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
   private static final String STARTED_CONDITION = "or successor is not null and step is not null";
 
   /** Scheduled switchovers would otherwise run when they become due. */
-  private static final String END_APPOINTMENTS_SQL =
+  private static final String END_SCHEDULED_SWITCHOVERS_SQL =
       """
       update appointment set ended_at = ?, ended_as = 'CALLED_OFF', outcome = ?
        where ended_at is null
@@ -125,7 +125,8 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
         new ArrayList<>(
             update(connection, endOperationsSql, at, abandonReason, manifest.takenAt()));
     if (manifest.hasColumn("appointment", "ended_at")) {
-      abandonedOperations.addAll(update(connection, END_APPOINTMENTS_SQL, at, abandonReason));
+      abandonedOperations.addAll(
+          update(connection, END_SCHEDULED_SWITCHOVERS_SQL, at, abandonReason));
     }
     recordEvents(at, "order.abandoned", abandonReason, abandonedOperations);
     if (manifest.hasColumn("region_move", "held")) {

@@ -254,7 +254,10 @@ class BackupCommandIT {
         .containsExactlyInAnyOrder("operation", "appointment", "region_move", "maintenance_job");
   }
 
-  /** The hour may have come before the restore, and nobody has checked its primary then. */
+  /**
+   * The pause may have expired before the restore, and the cluster's primary has not been verified
+   * yet.
+   */
   @Test
   void restoreMakesTimedPauseIndefinite() throws Exception {
     DataSource source = newDatabase();
@@ -289,7 +292,7 @@ class BackupCommandIT {
         .containsExactly("cluster:orders");
   }
 
-  /** Its rows were written by SQL, and no event tells of them. */
+  /** Its rows were inserted with SQL, so no event records them. */
   @Test
   void warnsWhenInventoryDiffersFromEvents() throws Exception {
     InventoryVerification verification = BackupVerifier.migrateAndVerifyInventory(restore(file));
@@ -300,7 +303,10 @@ class BackupCommandIT {
         .doesNotContain("DOES NOT MATCH");
   }
 
-  /** It gives each transaction another session, and what is set for a session to somebody else. */
+  /**
+   * The pooler may run each transaction in a different session, and session settings would leak to
+   * other clients.
+   */
   @Test
   void backupThroughPoolerIsConsistentAndLeavesNoSessionState() throws Exception {
     assertTrue(Pooler.isInstalled(), "Debian's package pgbouncer");

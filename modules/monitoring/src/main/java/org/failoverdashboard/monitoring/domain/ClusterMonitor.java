@@ -210,7 +210,7 @@ public final class ClusterMonitor {
 
   /** Sets whether the cluster is managed externally. */
   public void setExternallyManaged(boolean externallyManaged) {
-    if (externallyManaged != known.seen().ledElsewhere()) {
+    if (externallyManaged != known.seen().managedExternally()) {
       updateObservations(observations -> observations.withExternalManagement(externallyManaged));
     }
   }

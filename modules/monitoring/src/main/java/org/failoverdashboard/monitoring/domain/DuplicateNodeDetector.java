@@ -26,7 +26,7 @@ final class DuplicateNodeDetector {
             .formatted(primary.node().name());
     return new Observation(
         probe.node(),
-        probe.observer(),
+        probe.instance(),
         probe.at(),
         probe.atNanos(),
         new ProbeResult.Failed(FailureKind.ERROR, reason));

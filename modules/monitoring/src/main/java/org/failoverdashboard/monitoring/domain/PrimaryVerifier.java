@@ -74,7 +74,7 @@ final class PrimaryVerifier {
   ClusterObservations afterProbe(
       ClusterObservations observations, Observation probe, long nowNanos) {
     ServerState state = probe.answer().filter(it -> !it.inRecovery()).orElse(null);
-    if (state == null || observations.ledElsewhere() || observations.successor() != null) {
+    if (state == null || observations.managedExternally() || observations.successor() != null) {
       return observations.withVerification(null).after(probe);
     }
     ServerState before =
@@ -138,7 +138,7 @@ final class PrimaryVerifier {
         dropLastState && observations.primary().flatMap(NodeObservations::lastKnown).isPresent();
     return (forgetFindings ? observations.forgetting(probe.node()) : observations)
         .after(
-            new Observation(probe.node(), probe.observer(), probe.at(), probe.atNanos(), failed));
+            new Observation(probe.node(), probe.instance(), probe.at(), probe.atNanos(), failed));
   }
 
   private static boolean isUnderManualControl(ClusterObservations observations) {
@@ -231,8 +231,8 @@ final class PrimaryVerifier {
   }
 
   /**
-   * An instance that never saw the cluster replicate cannot tell a wrong primary from one wrong
-   * standby. It rejects the primary only if no standby matches it.
+   * An instance that never saw the cluster replicate cannot distinguish a wrong primary from one
+   * wrong standby. It rejects the primary only if no standby matches it.
    */
   private Optional<String> verifyFirstContact(ClusterObservations observations, ServerState state) {
     if (!state.senders().isEmpty()

@@ -23,7 +23,7 @@ public final class StateChangeEvents {
   private final Time time;
 
   public StateChangeEvents(String instanceName, IdGenerator idGenerator, Time time) {
-    this.actor = Actor.observer(instanceName);
+    this.actor = Actor.instance(instanceName);
     this.idGenerator = idGenerator;
     this.time = time;
   }

@@ -29,8 +29,8 @@ final class ConnectionFailureClassifier {
   }
 
   /**
-   * A fast shutdown and a killed postmaster both send SQLSTATE 57P01. The reporting routine tells
-   * them apart in every language (PostgreSQL's postgres.c and be-secure.c).
+   * A fast shutdown and a killed postmaster both send SQLSTATE 57P01. The reporting routine
+   * distinguishes them in every language (PostgreSQL's postgres.c and be-secure.c).
    */
   private static NodeException.Exit classifyExit(SQLException failure) {
     for (Throwable throwable : failure) {

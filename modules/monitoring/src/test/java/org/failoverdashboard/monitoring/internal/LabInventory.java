@@ -21,7 +21,7 @@ final class LabInventory extends FixedInventory {
     super(
         NodeFixtures.cluster(
             new ClusterId(NodeFixtures.id(lab.name())), lab, policy, lab.nodes().getFirst()));
-    this.credentials = lab.observer();
+    this.credentials = lab.dashboardRole();
     this.policy = policy;
   }
 

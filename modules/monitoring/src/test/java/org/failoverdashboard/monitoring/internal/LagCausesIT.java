@@ -114,7 +114,7 @@ class LagCausesIT {
       Eventually.holds(
           "sampling ends with the lag",
           () -> analysis("disk") == null && sql("disk").number(SAMPLER_COUNT_SQL) == 0);
-      Credentials role = monitored.lab.observer();
+      Credentials role = monitored.lab.dashboardRole();
       try (Connection extraConnection =
           node("disk").server().connect("postgres", role.user(), role.password())) {
         assertThat(WaitEventQueries.read(extraConnection)).isNotNull();

@@ -126,7 +126,9 @@ class MonitorRegistryIT {
         .doesNotExist();
   }
 
-  /** Only an established session can tell a crash from a firewall that rejects connections. */
+  /**
+   * Only an established session can distinguish a crash from a firewall that rejects connections.
+   */
   @Test
   void keepsTheProbeSessionWhenAnUnrelatedPolicyFieldChanges() {
     // A probe that times out on a busy machine would also close the session.
@@ -244,7 +246,7 @@ class MonitorRegistryIT {
 
   @Test
   void primaryRefusingPasswordIsDiagnosedRejectingNotDead() {
-    Credentials right = monitored.lab.observer();
+    Credentials right = monitored.lab.dashboardRole();
     long startedAt = monitored.resetAndMarkTime();
     monitored.inventory.setCredentials(new Credentials(right.user(), "wrong", right.database()));
     monitored.restartMonitoring();
@@ -289,7 +291,7 @@ class MonitorRegistryIT {
 
   @Test
   void primaryWithChangedPasswordIsDiagnosedRejectingAfterReconnect() throws SQLException {
-    Credentials credentials = monitored.lab.observer();
+    Credentials credentials = monitored.lab.dashboardRole();
     try (Connection admin = monitored.primary().server().connect("postgres")) {
       setPassword(admin, credentials.user(), "changed");
       try {

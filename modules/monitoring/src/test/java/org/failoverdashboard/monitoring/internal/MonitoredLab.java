@@ -187,7 +187,7 @@ final class MonitoredLab implements AutoCloseable {
       node.replicationProxy().heal();
       node.replicationProxy().latency(Duration.ZERO);
     }
-    inventory.setCredentials(lab.observer());
+    inventory.setCredentials(lab.dashboardRole());
     await(view -> view.diagnosis().kind() == Kind.HEALTHY);
   }
 

@@ -306,7 +306,7 @@ class InventoryEditPlannerTest {
         .orElseThrow();
   }
 
-  /** Whoever reads the inventory does not see the password, and may send the rest again. */
+  /** An exported inventory omits the password, and a user may import it again. */
   @Test
   void keepsOmittedPatroniAddress() {
     PatroniApi api = new PatroniApi(true, 8008, "op", null);

@@ -93,7 +93,7 @@ class SynchronousReplicationPlanTest {
         "--lose-nothing off", primary(ALL_NODES_LIST, "b"), standby("b", "b", ALL_NODES_LIST));
   }
 
-  /** Of a commit that it alone holds, nobody that may take over has anything. */
+  /** A commit confirmed only by that standby would be missing on every promotable node. */
   @Test
   void excludesNonPromotableStandby() {
     Server reportingStandby = standby("reports", "reports", "");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Words by which regions and clusters are filtered: declared, kept, exported, told apart. */
+/** Tests how the tags of regions and clusters are declared, stored, exported and compared. */
 class TagsTest {
   private static final List<String> SORTED_TAGS = List.of("production", "team:payments", "tier-1");
 

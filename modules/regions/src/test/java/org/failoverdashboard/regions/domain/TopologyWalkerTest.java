@@ -134,7 +134,9 @@ class TopologyWalkerTest {
         .anyMatch(note -> note.contains("not found at 10.0.0.1:5432: refused"));
   }
 
-  /** It goes on without a standby that is away, though its address and region were given. */
+  /**
+   * Discovery continues without an unavailable standby, even if its address and region were given.
+   */
   @Test
   void reportsOverridesForUnavailableStandby() {
     addPrimary(PRIMARY);

@@ -21,7 +21,9 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.Test;
 
-/** Whoever decides about a cluster hears of the end of its pause, and cannot hold it up. */
+/**
+ * Tests that listeners are notified when a pause expires, and that they cannot block the expiry.
+ */
 class PausesEndTest {
   private final List<String> log = new ArrayList<>();
   private final StoredInventoryEditor editor = new StoredInventoryEditor();

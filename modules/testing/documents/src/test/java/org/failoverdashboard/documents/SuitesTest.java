@@ -43,7 +43,7 @@ final class SuitesTest {
   }
 
   @Test
-  void guideListsTheSuitesInRotationOrder() {
+  void guideListsTheSuites() {
     assertThat(suitesInGuideSection("Suites")).isNotEmpty().isEqualTo(suites);
   }
 

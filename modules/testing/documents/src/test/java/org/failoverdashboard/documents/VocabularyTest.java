@@ -12,21 +12,41 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Keeps nonstandard terms out of the manual and the page templates. Identifiers are exempt. */
+/**
+ * Keeps nonstandard terms out of the manual, the page templates and the Java code. The glossary in
+ * docs/concepts/overview.md has the terms to use instead.
+ */
 class VocabularyTest {
-  /** The glossary in docs/concepts/overview.md has the terms to use instead. */
-  private static final Pattern NONSTANDARD_TERM_PATTERN =
-      Pattern.compile(
+  private static final String NONSTANDARD_TERMS =
+      """
+      nobody | somebody | whoever | people | persons? | rights | tells? | told | mend(s|ed)?
+      | observers? | away | (an|by)\\s+order | lift(s|ed)? | elector(ate|s) | homecoming
+      | appointments? | brake | hands\\s+off | patience | hesitation | carr(y|ies|ied)\\s+(out|on)
+      | tend(s|ed)? | sign\\s+of\\s+life | foundations | worlds | looks?\\s+(at|after)
+      """;
+
+  /** The further terms have a technical meaning in code, such as a sealed type or a cut link. */
+  private static final Pattern TERM_IN_TEXT =
+      anyOf(
           """
-          (?ix) (?<![\\w-]) (
-            (the|this)\\s+program | nobody | somebody | whoever | people | person | rights
-            | tells? | told | mend(s|ed)? | observers? | watch(es|ed|ing)? | silent | away | cut
-            | (an|by)\\s+order | ordered | lift(s|ed)? | elector(ate|s) | home(coming)?
-            | empty(ing)?\\s+(a|the)\\s+region | appointments? | brake | hands\\s+off | seal(s|ed)?
-            | patience | hesitation | ledger | carr(y|ies|ied)\\s+(out|on) | tend(s|ed)?
-            | sign\\s+of\\s+life | company | foundations | worlds | drawn? | looks?\\s+(at|after)
-          ) (?![\\w-])
+          (the|this)\\s+program | watch(es|ed|ing)? | silent | cut | ordered | home
+          | empty(ing)?\\s+(a|the)\\s+region | seal(s|ed)? | ledger | company | drawn?
           """);
+
+  private static final Pattern TERM_IN_JAVA =
+      anyOf(
+          """
+          storms? | equipment | in\\s+hand | go\\s+on | uncuttable | hearers? | came\\s+back
+          | led\\s+elsewhere | watched\\s+only | ordered\\s+(by|at)$
+          """);
+
+  /** Matches a comment, a literal or an identifier, and captures the first and the last. */
+  private static final Pattern JAVA_TOKEN =
+      Pattern.compile(
+          "(?s)(/\\*.*?\\*/|//[^\n]*)|\"\"\".*?\"\"\"|\"(?:[^\"\\\\]++|\\\\.)*+\"|'\\\\?.'|(\\w+)");
+
+  /** The manual documents this policy field under the same name. */
+  private static final Pattern DOCUMENTED_NAME = Pattern.compile("(?i)observers_?required");
 
   private static final Pattern VISIBLE_ATTRIBUTE =
       Pattern.compile(
@@ -49,6 +69,29 @@ class VocabularyTest {
   }
 
   @Test
+  void javaUsesStandardTerms() throws IOException {
+    try (Stream<Path> files = Files.walk(DocumentsTest.ROOT)) {
+      assertThat(files.filter(VocabularyTest::isJavaSource))
+          .hasSizeGreaterThan(1_000)
+          .allSatisfy(
+              file -> assertThat(findTermsInJava(Files.readString(file))).as("%s", file).isEmpty());
+    }
+  }
+
+  /** Literals are exempt, because they hold the stored and published names. */
+  @Test
+  void findsNonstandardTermsInIdentifiersAndCommentsButNotInLiterals() {
+    assertThat(
+            findTermsInJava(
+                """
+                /** Nobody uses {@code person}. */
+                record ObserverHead(@JsonProperty("told") int IN_HAND, int observersRequired) {}
+                char quote = '"'; // was told
+                """))
+        .containsExactly("Nobody", "Observer", "IN HAND", "told");
+  }
+
+  @Test
   void findsNonstandardTermsInVisibleTextButNotInCode() {
     assertThat(findTermsInMarkdown("Nobody reads `observer` or [this](people.md).\n```\ncut\n```"))
         .containsExactly("Nobody");
@@ -59,7 +102,7 @@ class VocabularyTest {
   }
 
   private static List<String> findTermsInMarkdown(String page) {
-    return findNonstandardTerms(page.replaceAll("(?s)```.*?```|`[^`]*`|]\\([^)]*\\)", " "));
+    return findTerms(TERM_IN_TEXT, page.replaceAll("(?s)```.*?```|`[^`]*`|]\\([^)]*\\)", " "));
   }
 
   private static List<String> findTermsInTemplate(String page) {
@@ -81,10 +124,30 @@ class VocabularyTest {
             .results()
             .map(match -> match.group(1))
             .collect(Collectors.joining(" "));
-    return findNonstandardTerms(markup.replaceAll("<[^>]*>", " ") + " " + attributes);
+    return findTerms(TERM_IN_TEXT, markup.replaceAll("<[^>]*>", " ") + " " + attributes);
   }
 
-  private static List<String> findNonstandardTerms(String text) {
-    return NONSTANDARD_TERM_PATTERN.matcher(text).results().map(MatchResult::group).toList();
+  private static boolean isJavaSource(Path file) {
+    return DocumentsTest.ROOT.relativize(file).toString().matches("(?!target/).*/src/.*\\.java");
+  }
+
+  private static List<String> findTermsInJava(String source) {
+    return JAVA_TOKEN
+        .matcher(source)
+        .results()
+        .filter(token -> token.group(1) != null || token.group(2) != null)
+        .map(token -> DOCUMENTED_NAME.matcher(token.group()).replaceAll(""))
+        .map(text -> text.replaceAll("\\{@code [^}]*}|(?<=[a-z])(?=[A-Z])|_", " "))
+        .flatMap(text -> findTerms(TERM_IN_JAVA, text).stream())
+        .toList();
+  }
+
+  private static List<String> findTerms(Pattern terms, String text) {
+    return terms.matcher(text).results().map(MatchResult::group).toList();
+  }
+
+  private static Pattern anyOf(String furtherTerms) {
+    return Pattern.compile(
+        "(?ix) (?<![\\w-]) (%s | %s) (?![\\w-])".formatted(NONSTANDARD_TERMS, furtherTerms));
   }
 }

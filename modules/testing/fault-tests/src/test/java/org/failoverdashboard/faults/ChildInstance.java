@@ -34,7 +34,7 @@ final class ChildInstance implements AutoCloseable {
             InstanceProcess.class.getName(),
             file.toString());
     try {
-      // Of its own: what an earlier process of that name told is another story.
+      // Use a new file, so that the output of an earlier process with this name is not mixed in.
       log = Files.createTempFile(directory, "observer-" + settings.name(), ".log");
       process =
           ChildProcess.start(

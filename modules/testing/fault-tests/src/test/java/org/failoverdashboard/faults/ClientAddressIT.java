@@ -24,7 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tells an outage of the client address from a test that an instance cannot run. */
+/**
+ * Tests that an outage of the client address is distinguished from a check that an instance cannot
+ * run.
+ */
 @Tag("routing")
 @Tag("fault")
 class ClientAddressIT extends DedicatedLab {

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Scenarios 10, 11 and 18: the leader is a process of its own that is killed, or stopped and woken,
- * in the middle of a failover; another observer stands by.
+ * Scenarios 10, 11 and 18. The leader is a separate process that is killed, or suspended and
+ * resumed, during a failover. A second instance is running.
  */
 @Timeout(240)
 @Tag("leader")
@@ -56,7 +56,7 @@ class DyingLeaderIT extends DedicatedLab {
     }
   }
 
-  /** Whoever is started then saw nothing of what came before. */
+  /** The restarted instance observed none of the earlier events. */
   @ParameterizedTest
   @EnumSource(names = {"DETACH", "PROMOTE", "PUBLISH"})
   void scenario10_singleInstanceResumesFailoverAfterRestart(Moment moment) {
@@ -71,7 +71,10 @@ class DyingLeaderIT extends DedicatedLab {
     }
   }
 
-  /** What was written there until then would be lost with a promotion that nobody has begun. */
+  /**
+   * The promotion has not started, and running it now would lose the writes made since the primary
+   * returned.
+   */
   @Test
   void scenario10_primaryKeepsRoleIfItReturnsBeforeOnlyInstanceRestarts() {
     FailoverAssertions before = FailoverAssertions.from(lab);
@@ -102,7 +105,10 @@ class DyingLeaderIT extends DedicatedLab {
     }
   }
 
-  /** Its record came back as done; when it reads that, another has finished the failover. */
+  /**
+   * The leader's intent was committed. By the time it reads the response, another instance has
+   * finished the failover.
+   */
   @ParameterizedTest
   @EnumSource(names = "PROMOTE")
   @Tag("core")

@@ -44,7 +44,7 @@ class DyingSwitchoverIT extends DedicatedLab {
         moment, LeaderHandoverFixture::killBeforeEffect, FailoverAssertions::assertSingleFailover);
   }
 
-  /** An order that nobody began yet is begun by the heir. */
+  /** The next leader starts an operation that has not been claimed yet. */
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "PUBLISH", "COMPLETE"})
   void scenario10_switchoverCompletesIfLeaderCrashesBeforeClaimOrAfterPromotion(Moment moment) {
@@ -64,7 +64,10 @@ class DyingSwitchoverIT extends DedicatedLab {
     runWithSuspendedLeader(moment, FailoverAssertions::assertSingleFailover);
   }
 
-  /** Nobody can lead then, and the other observer has seen it for a minute. */
+  /**
+   * No instance can become the leader. The other instance acts after it has observed this state for
+   * a minute.
+   */
   @ParameterizedTest(name = "the promotion was recorded: {0}")
   @ValueSource(booleans = {false, true})
   void switchoverRollsBackWhenLeaderAndControlDatabaseCrash(boolean recorded) {
@@ -84,7 +87,10 @@ class DyingSwitchoverIT extends DedicatedLab {
     }
   }
 
-  /** Nobody else leads, as where it was the only one: its target's link is too slow to go on. */
+  /**
+   * No other instance takes over, as in a single-instance installation. The target's link is too
+   * slow to finish the switchover.
+   */
   @Test
   void shutdownMidSwitchoverMakesPrimaryWritableAgain() {
     FailoverAssertions before = FailoverAssertions.from(lab);
@@ -144,7 +150,7 @@ class DyingSwitchoverIT extends DedicatedLab {
     }
   }
 
-  /** The heir takes the order, and whoever leads carries it out. */
+  /** Submits the switchover through the next leader. The current leader executes it. */
   private void submitSwitchover() {
     lab.firstInstance().submit(Operation.Kind.SWITCHOVER, lab.standbys().getFirst().name());
   }

@@ -90,7 +90,7 @@ class EvacuationAndFailbackIT {
     }
   }
 
-  /** Nobody else could take over: the cluster stays, says why, and moves when it is tried again. */
+  /** The cluster has no other candidate. It stays, reports the reason, and moves on a retry. */
   @Test
   void evacuationSkipsClusterWithUnreachableTargetUntilRetry() throws SQLException {
     try (FaultLab lab =

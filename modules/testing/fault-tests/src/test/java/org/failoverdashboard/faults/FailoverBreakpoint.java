@@ -10,12 +10,12 @@ import org.failoverdashboard.common.postgres.Sql;
  * breakpoint can be active.
  */
 final class FailoverBreakpoint implements AutoCloseable {
-  /** What the observer is about to record. */
+  /** The record that the instance is about to write. */
   enum Moment {
-    /** What a move of a region orders, not what somebody else does. */
+    /** An operation that a region move creates. */
     ORDER("before insert on operation", "true"),
     CLAIM("before insert on failover", "true"),
-    CUT("before insert on failover_step", "new.step = 'CUT'"),
+    DETACH("before insert on failover_step", "new.step = 'CUT'"),
 
     /** Only of a switchover. */
     QUIESCE("before insert on failover_step", "new.step = 'QUIESCE'"),
@@ -34,7 +34,7 @@ final class FailoverBreakpoint implements AutoCloseable {
 
   private static final int LOCK_KEY = 4_711;
 
-  /** First half of the key of a lock that tells of which node the record is. */
+  /** The first half of the advisory lock key that identifies the record's node. */
   private static final int NODE_LOCK_KEY = 4_712;
 
   private final LabControlDatabase controlDatabase;
@@ -67,7 +67,7 @@ final class FailoverBreakpoint implements AutoCloseable {
                 instanceName, NODE_LOCK_KEY, LOCK_KEY, moment.triggerEvent, moment.condition));
   }
 
-  /** Whether the observer waits there. */
+  /** Whether the instance is waiting at the breakpoint. */
   boolean isReached() {
     return !waitingPids().isEmpty();
   }
@@ -80,12 +80,12 @@ final class FailoverBreakpoint implements AutoCloseable {
         NODE_LOCK_KEY);
   }
 
-  /** Its statement goes on and is committed, whether the observer still lives or not. */
+  /** Lets the statement continue and commit, even if the instance has been killed. */
   void allowRecord() {
     releaseLock();
   }
 
-  /** Its statement never was: the observer ended before it could be sent. */
+  /** Discards the statement, as if the instance had crashed before sending it. */
   void discardRecord() {
     for (String backendPid : waitingPids()) {
       controlDatabase.execute("select pg_terminate_backend(?)", Integer.valueOf(backendPid));

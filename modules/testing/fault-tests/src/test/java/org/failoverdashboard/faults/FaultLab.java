@@ -183,19 +183,19 @@ final class FaultLab implements AutoCloseable {
     return new InProcessInstance(settings(name, network), network);
   }
 
-  /** How an observer of that name reaches everything over that network. */
+  /** Returns the settings for an instance with this name that connects through this network. */
   LabInstanceSettings settings(String name, InstanceNetwork network) {
     return new LabInstanceSettings(
         name,
         network.controlAddress(),
         network.addresses(),
-        cluster.observer(),
+        cluster.dashboardRole(),
         Optional.of("redis://:s3cret@" + redisProxy.address()),
         Optional.ofNullable(rejoinTarget).map(RejoinTarget::rejoinCommand),
         hooks);
   }
 
-  /** One more observer; it is there until the lab ends. */
+  /** Adds an instance that runs until the lab is closed. */
   InProcessInstance addInstance(String name) {
     InProcessInstance inProcessInstance = createInstance(name);
     instances.add(inProcessInstance);
@@ -211,7 +211,7 @@ final class FaultLab implements AutoCloseable {
     return redis;
   }
 
-  /** The link between all observers and Redis. */
+  /** Returns the link between all instances and Redis. */
   FaultProxy redisProxy() {
     return redisProxy;
   }
@@ -263,7 +263,7 @@ final class FaultLab implements AutoCloseable {
     pausedNodes.remove(node);
   }
 
-  /** Gives that fault to the links between a node and all observers. */
+  /** Applies the fault to the links between a node and all instances. */
   void setInstanceLinkFault(LabNode node, LinkFault fault) {
     instances.forEach(inProcessInstance -> inProcessInstance.network().proxyTo(node).fault(fault));
   }
@@ -279,7 +279,7 @@ final class FaultLab implements AutoCloseable {
     node.replicationProxy().fault(fault);
   }
 
-  /** What any observer told of that type. */
+  /** Returns the events of this type from all instances. */
   List<EmittedEvent> emittedEvents(String type) {
     return instances.stream()
         .flatMap(inProcessInstance -> inProcessInstance.emittedEvents().stream())
@@ -294,7 +294,7 @@ final class FaultLab implements AutoCloseable {
     refreshInventory();
   }
 
-  /** An operator stops every automatic action on the cluster, or lets it go on. */
+  /** Pauses or resumes the cluster, as an operator would. */
   void setClusterPaused(boolean paused) {
     controlDatabase.execute("update cluster set paused = ?, version = version + 1", paused);
     refreshInventory();
@@ -435,7 +435,9 @@ final class FaultLab implements AutoCloseable {
     lossAccepted = true;
   }
 
-  /** Mends everything, waits until it is well, and judges what was acknowledged. */
+  /**
+   * Clears all faults, waits until the cluster is healthy, and verifies the acknowledged writes.
+   */
   void restoreAndVerify() throws SQLException {
     clearFaults();
     if (synchronous && !lossAccepted) {

@@ -111,7 +111,7 @@ class FormerPrimaryReturnIT {
     }
   }
 
-  /** Until the old primary is back, nobody else may hold what that standby has. */
+  /** Until the former primary returns, that standby may hold the only copy of some rows. */
   @Test
   void rebuildsDivergedStandbyAfterFormerPrimaryReturns() throws SQLException {
     try (FaultLab lab =

@@ -7,12 +7,15 @@ import org.failoverdashboard.common.time.SystemTime;
 
 /** Runs a test instance in a separate JVM, so that it can be killed or suspended. */
 final class InstanceProcess {
-  /** One look at each server does not show that the standbys hold what was confirmed before. */
+  /**
+   * Printed when the instance has seen the standbys catch up. One probe of each server does not
+   * prove that they hold all earlier commits.
+   */
   static final String READY_LINE = "ready";
 
   private InstanceProcess() {}
 
-  /** Takes the file of its settings; prints what it tells. */
+  /** Takes the path of the settings file and prints each event. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     LabInstanceSettings settings = LabInstanceSettings.read(Path.of(arguments[0]));
     try (LabInstance labInstance =

@@ -27,7 +27,7 @@ final class LabControlDatabase implements AutoCloseable {
       Map.of(
           Moment.CLAIM,
           "delete from failover where term > %1$d; update cluster set term = %1$d",
-          Moment.CUT,
+          Moment.DETACH,
           "delete from failover_step using failover where id = failover_id and term > %1$d",
           Moment.PROMOTE,
           """
@@ -75,9 +75,9 @@ final class LabControlDatabase implements AutoCloseable {
   }
 
   /**
-   * It is replicated asynchronously, and fails over: what was recorded of the failover from that
-   * moment on is gone. A standby lacks the end of the WAL and nothing else, so that all goes in one
-   * transaction; the lock of the lease keeps the observers' records out of it.
+   * Deletes the failover's records from this step on, as a failover of an asynchronously replicated
+   * control database would. A standby lacks only the end of the WAL, so all are deleted in one
+   * transaction. Locking the lease keeps instances from writing in the meantime.
    */
   void deleteRecordsFrom(Moment firstLostStep, FailoverAssertions before) {
     List<String> undoStatements =
@@ -155,7 +155,9 @@ final class LabControlDatabase implements AutoCloseable {
     execute("update lease set expires_at = clock_timestamp() - interval '1 ms'");
   }
 
-  /** Name of the observer that holds the lease; empty when it has run out. */
+  /**
+   * Returns the name of the instance that holds the lease, or an empty string if it has expired.
+   */
   String leader() {
     List<String> holders =
         queryTexts(
@@ -171,7 +173,7 @@ final class LabControlDatabase implements AutoCloseable {
     }
   }
 
-  /** Nobody can record anything, as on a control database that was failed over to a standby. */
+  /** Rejects all writes, as when the control database's address points to a standby. */
   void setReadOnly(boolean readOnly) {
     execute("alter system set default_transaction_read_only = " + (readOnly ? "on" : "off"));
     execute("select pg_reload_conf()");

@@ -92,7 +92,7 @@ final class LabInstance implements AutoCloseable {
   private final List<Thread> loops = new ArrayList<>();
 
   /**
-   * @param listener is told what happened, on any thread
+   * @param listener receives each event, on any thread
    */
   LabInstance(LabInstanceSettings settings, Time time, Consumer<DomainEvent> listener) {
     this.settings = settings;
@@ -178,7 +178,7 @@ final class LabInstance implements AutoCloseable {
     return settings.name();
   }
 
-  /** The cluster as this observer sees it; before the first reading of the inventory it fails. */
+  /** Returns this instance's view of the cluster. It fails before the inventory is first loaded. */
   ClusterView view(String cluster) {
     return monitoring.liveState().cluster(cluster).orElseThrow();
   }
@@ -214,7 +214,7 @@ final class LabInstance implements AutoCloseable {
     return liveStore != null && liveStore.available();
   }
 
-  /** Where people's orders go. */
+  /** Returns the service that accepts user requests. */
   OperationService operationService() {
     return bean(OperationService.class);
   }
@@ -270,7 +270,7 @@ final class LabInstance implements AutoCloseable {
     return bean(ReadinessService.class);
   }
 
-  /** Where people order that it acts on what another installation holds. */
+  /** Returns the service through which users take over a cluster from another installation. */
   TakeoverService takeoverService() {
     return bean(TakeoverService.class);
   }

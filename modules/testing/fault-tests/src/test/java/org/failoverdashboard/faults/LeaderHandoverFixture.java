@@ -46,7 +46,7 @@ final class LeaderHandoverFixture implements AutoCloseable {
     handOverLease();
   }
 
-  /** The leader dies before the record, and no other observer takes over. */
+  /** Kills the leader before it records the step. No other instance takes over. */
   void killWithoutHandover() {
     awaitBreakpoint();
     leader.kill();
@@ -82,7 +82,10 @@ final class LeaderHandoverFixture implements AutoCloseable {
     handOverLease();
   }
 
-  /** The leader dies when the step is recorded and not taken, and no other observer takes over. */
+  /**
+   * Kills the leader after it records the step and before it executes it. No other instance takes
+   * over.
+   */
   void killBeforeEffectWithoutHandover() {
     awaitBreakpoint();
     leader.kill();

@@ -420,7 +420,7 @@ class LogicalSlotsIT {
   private static SqlClient sqlClient(FaultLab lab, LabNode node) {
     return new SqlClient(() ->
         DriverManager.getConnection(
-            node.server().jdbcUrl("postgres"), "failover", lab.cluster.observer().password()));
+            node.server().jdbcUrl("postgres"), "failover", lab.cluster.dashboardRole().password()));
   }
 
   /** One pg_recvlogical process, which finds the new primary by itself. */
@@ -458,7 +458,7 @@ class LogicalSlotsIT {
               "--file=" + output,
               "--fsync-interval=1",
               "--status-interval=1");
-      command.environment().put("PGPASSWORD", cluster.observer().password());
+      command.environment().put("PGPASSWORD", cluster.dashboardRole().password());
       this.process = command.redirectError(ProcessBuilder.Redirect.INHERIT).start();
     }
 

@@ -50,7 +50,7 @@ class LostRecordsIT extends DedicatedLab {
     assertThat(before.assertSingleFailover()).isEqualTo(newPrimary);
   }
 
-  /** Nobody else knows that the standbys were cut, nor what they streamed from. */
+  /** No record shows that the standbys were detached, or what their upstream was. */
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "DETACH"})
   void nextLeaderFailsOverAfterTheDetachRecordsAreLost(Moment firstLostStep) {
@@ -67,7 +67,7 @@ class LostRecordsIT extends DedicatedLab {
     }
   }
 
-  /** Whoever leads then finds a primary that no record names. */
+  /** The next leader finds a primary that the control database does not record. */
   @ParameterizedTest
   @EnumSource(names = {"DETACH", "PROMOTE"})
   void promotesNoOtherNodeWhenLeaderIsLostAfterPromotion(Moment firstLostStep) {

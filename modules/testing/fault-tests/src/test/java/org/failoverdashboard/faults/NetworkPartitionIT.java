@@ -85,8 +85,8 @@ class NetworkPartitionIT extends DedicatedLab {
   /** Which links carry nothing, and which way. */
   @SuppressWarnings("ImmutableEnumChecker") // a fault is a record of values
   enum OneWay {
-    TO_THE_PRIMARY_FROM_OBSERVERS(true, false, LinkFault.SILENT_TO_SERVER),
-    FROM_THE_PRIMARY_TO_OBSERVERS(true, false, LinkFault.SILENT_FROM_SERVER),
+    TO_THE_PRIMARY_FROM_INSTANCES(true, false, LinkFault.SILENT_TO_SERVER),
+    FROM_THE_PRIMARY_TO_INSTANCES(true, false, LinkFault.SILENT_FROM_SERVER),
     TO_THE_PRIMARY_FROM_STANDBYS(false, true, LinkFault.SILENT_TO_SERVER),
     FROM_THE_PRIMARY_TO_STANDBYS(false, true, LinkFault.SILENT_FROM_SERVER),
     TO_THE_PRIMARY_FROM_EVERYBODY(true, true, LinkFault.SILENT_TO_SERVER),
@@ -103,7 +103,10 @@ class NetworkPartitionIT extends DedicatedLab {
     }
   }
 
-  /** Only where nobody hears the primary any more may it be replaced, and then it is no primary. */
+  /**
+   * The primary may be replaced only if no instance or standby receives from it. It then
+   * acknowledges no writes.
+   */
   @ParameterizedTest
   @EnumSource
   void scenario7_oneWayPartitionNeverCausesSplitBrain(OneWay partition) {

@@ -139,7 +139,7 @@ final class PatroniHosts implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** The members that run, the leader first; empty while nobody leads. */
+  /** Returns the running members with the leader first, or an empty list if there is no leader. */
   List<String> runningMembers() {
     List<JsonNode> members =
         fetchClusterStatus().stream()
@@ -176,7 +176,7 @@ final class PatroniHosts implements AutoCloseable {
     return member.path("role").asText().endsWith("leader");
   }
 
-  /** Whether it promotes nobody by itself. */
+  /** Whether Patroni's automatic failover is paused. */
   boolean isPaused() {
     return fetchClusterStatus().filter(status -> status.path("pause").asBoolean()).isPresent();
   }
@@ -219,7 +219,7 @@ final class PatroniHosts implements AutoCloseable {
     return URI.create("http://%s:%d%s".formatted(host(name), apiPort, path));
   }
 
-  /** As people declare it. */
+  /** Returns the URL template as users enter it in the inventory. */
   String apiUrlTemplate() {
     return "http://{host}:" + apiPort;
   }
@@ -228,7 +228,7 @@ final class PatroniHosts implements AutoCloseable {
     return "127.0.0.1" + name.substring(1);
   }
 
-  /** To whoever takes writes in any of these clusters. */
+  /** Returns a URL that connects to the writable node of any of these clusters. */
   static String jdbcUrl(PatroniHosts... clusters) {
     return "jdbc:postgresql://%s/postgres?user=postgres&password=x&targetServerType=primary&connectTimeout=2&socketTimeout=5&loginTimeout=3"
         .formatted(

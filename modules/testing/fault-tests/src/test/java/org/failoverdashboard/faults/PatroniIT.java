@@ -106,7 +106,7 @@ class PatroniIT {
     }
   }
 
-  /** Its host is lost for good, and nobody is left to say what it wrote last. */
+  /** The primary's host is permanently lost, so its final WAL position is unknown. */
   @Test
   void followsPatroniPromotionOfLaggingStandby()
       throws IOException, InterruptedException, SQLException {
@@ -135,7 +135,7 @@ class PatroniIT {
     }
   }
 
-  /** There, and back, where the observer that began it is killed in the middle. */
+  /** Switches over and back. The instance that starts the switch back is killed midway. */
   @Test
   void primaryAndStandbyClustersSwapRoles() throws IOException, InterruptedException, SQLException {
     Path eastDirectory = Files.createDirectory(directory.resolve("east"));
@@ -378,7 +378,7 @@ class PatroniIT {
     hosts.awaitReplication();
   }
 
-  /** Its leader cannot tell anybody any more that it lives, and its clients still reach it. */
+  /** The Patroni leader cannot renew its lock in etcd, but clients still reach it. */
   private void verifyLeaderPartition(LabControlDatabase controlDatabase, PatroniHosts hosts) {
     // In its synchronous mode Patroni promotes no other.
     await("a synchronous standby", () -> hosts.synchronousStandby().isPresent());
@@ -493,7 +493,7 @@ class PatroniIT {
     Eventually.holds(description, TIMEOUT, condition::getAsBoolean);
   }
 
-  /** A client that goes to whoever takes writes. */
+  /** A client that connects to the node that accepts writes. */
   private static final class Writer implements AutoCloseable {
     private final String url;
     private final SqlClient sql;
@@ -542,7 +542,7 @@ class PatroniIT {
       }
     }
 
-    /** What was acknowledged and is not with whoever takes writes. */
+    /** Returns the acknowledged IDs that are missing on the writable node. */
     Set<Long> missingIds() {
       Set<Long> missingIds = new HashSet<>(acknowledgedIds);
       assertThat(missingIds).isNotEmpty();

@@ -135,7 +135,7 @@ record RandomCluster(
     }
   }
 
-  /** Settings of roles and databases, as people leave them; the writer owns database app. */
+  /** Role and database settings that users commonly have. The writer owns the database app. */
   private static final List<String> ROLE_SETTINGS =
       List.of(
           "alter role writer set default_transaction_read_only = off",
@@ -164,7 +164,7 @@ record RandomCluster(
   static RandomCluster of(long seed, int version) {
     int size = 2 + of("size", seed).nextInt(4);
     Conninfo conninfo = pick(of("conninfo", seed), Conninfo.values());
-    // Whoever names all hosts streams from whichever takes writes.
+    // A standby that lists all hosts streams from the one that accepts writes.
     List<DrawnNode> nodes = randomNodes(seed, size, conninfo != Conninfo.HOSTS);
     Synchronous synchronous = pick(of("synchronous", seed), Synchronous.values());
     int directStandbys = (int) nodes.stream().skip(1).filter(node -> node.upstream() == 0).count();
@@ -219,8 +219,8 @@ record RandomCluster(
   }
 
   private static String names(List<DrawnNode> nodes, int requiredStandbys, RandomGenerator random) {
-    // Whoever streams from another standby confirms nothing to the primary, and is named all the
-    // same: he may be promoted.
+    // A cascading standby confirms nothing to the primary. It is listed anyway, because it may be
+    // promoted.
     String names =
         random.nextInt(4) == 0
             ? "*"
@@ -273,7 +273,7 @@ record RandomCluster(
         && (synchronous == Synchronous.EVERYWHERE || names().getFirst().equals(node));
   }
 
-  /** Whose commits wait for nobody, as {@code ALTER} names them. */
+  /** Returns the roles and databases with asynchronous commits, as {@code ALTER} names them. */
   List<String> syncCommitExemptions() {
     return statements.stream()
         .filter(statement -> statement.contains("synchronous_commit"))
@@ -286,7 +286,7 @@ record RandomCluster(
     return nodes.stream().map(DrawnNode::name).toList();
   }
 
-  /** For people. */
+  /** Returns a readable description. */
   String describe() {
     List<String> lines = new ArrayList<>();
     lines.add("seed " + seed + ", PostgreSQL " + version + ", " + nodes.size() + " nodes");

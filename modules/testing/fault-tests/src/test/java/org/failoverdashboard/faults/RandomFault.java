@@ -64,7 +64,10 @@ record RandomFault(Kind kind, int node, int other, Duration later) {
     };
   }
 
-  /** Makes it happen, unless it is an order; whoever is to start again stands still then. */
+  /**
+   * Injects the fault, unless it is a user's request. A node that will be restarted is left
+   * stopped.
+   */
   void inject(RandomClusterServers servers) throws IOException {
     LabNode target = servers.nodes().get(node);
     switch (kind) {
@@ -84,7 +87,7 @@ record RandomFault(Kind kind, int node, int other, Duration later) {
     }
   }
 
-  /** What somebody orders; empty where it just happens. */
+  /** Returns the user's request, or empty if this fault is not a request. */
   Optional<Request> operationRequest(List<String> names) {
     return switch (kind) {
       case SWITCHOVER -> Optional.of(switchover(names.get(node)));

@@ -66,33 +66,33 @@ final class RandomTrial {
   record Shown(long nanos, ClusterView view) {}
 
   /**
-   * An order and what came of it.
+   * A request and its result.
    *
-   * @param promised whether the dry run before said that it would be done
+   * @param promised whether the preceding dry run predicted success
    */
-  record Ordered(boolean promised, Operation.State state, String outcome) {}
+  record Requested(boolean promised, Operation.State state, String outcome) {}
 
   /**
-   * What is judged.
+   * The observations to verify.
    *
-   * @param missing rows that were acknowledged and are not on the last primary
-   * @param last the name of the published primary after everything
-   * @param ready the program said before that it would replace the primary
-   * @param struck when the first thing happened
-   * @param startedAgain when those did that started again at once
-   * @param back when everything came back
-   * @param writtenAgain whether somebody took writes at the end
-   * @param prepared whether a node other than the last primary ended a prepared transaction
-   * @param skipped rows of another cluster that the last primary will never get
+   * @param missing the acknowledged rows that the final primary lacks
+   * @param last the name of the final published primary
+   * @param ready whether the cluster was ready for failover before the faults
+   * @param struck when the first fault was injected
+   * @param startedAgain when each immediately restarted node started again
+   * @param back when all faults were cleared
+   * @param writtenAgain whether a node accepted writes at the end
+   * @param prepared whether a node other than the final primary ended a prepared transaction
+   * @param skipped rows of another cluster that the final primary will never receive
    */
   record Seen(
-      List<EmittedEvent> told,
+      List<EmittedEvent> reported,
       List<Shown> shown,
       List<Write> writes,
       List<Long> missing,
       String last,
       boolean ready,
-      List<Ordered> orders,
+      List<Requested> orders,
       long struck,
       Map<String, Long> startedAgain,
       long back,
@@ -236,13 +236,13 @@ final class RandomTrial {
     }
   }
 
-  private Ordered operationResult(Placed submission, OperationService operations) {
+  private Requested operationResult(Placed submission, OperationService operations) {
     Operation now = operations.operation(submission.id()).orElseThrow();
     log("the switchover: " + now.state() + ", " + now.outcome());
-    return new Ordered(submission.promised(), now.state(), String.valueOf(now.outcome()));
+    return new Requested(submission.promised(), now.state(), String.valueOf(now.outcome()));
   }
 
-  /** Neither a failover nor an order is under way. */
+  /** Whether no failover is running and no operation is pending. */
   private boolean isIdle(LabControlDatabase controlDatabase, LabInstance labInstance) {
     return controlDatabase.countFailovers(RandomCluster.NAME, "RUNNING") == 0
         && placed.stream()
@@ -279,7 +279,7 @@ final class RandomTrial {
         && prediction.map(Decision::outcome).filter(DecisionOutcome.FAIL_OVER::equals).isPresent();
   }
 
-  /** Whether somebody takes a write from now on. */
+  /** Waits for a new acknowledged write and returns whether one occurred. */
   private boolean awaitWrite(SplitBrainDetector splitBrainDetector) throws InterruptedException {
     long now = time.nanoTime();
     return await(() ->

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.failover.api.Operation.State;
 import org.failoverdashboard.faults.RandomFault.Kind;
-import org.failoverdashboard.faults.RandomTrial.Ordered;
+import org.failoverdashboard.faults.RandomTrial.Requested;
 import org.failoverdashboard.faults.RandomTrial.Seen;
 import org.failoverdashboard.faults.RandomTrial.Shown;
 import org.failoverdashboard.lab.writers.SplitBrainDetector;
@@ -22,10 +22,10 @@ import org.failoverdashboard.regions.api.policy.FailureResponse;
 
 /** Checks a randomized trial for safety violations and incorrect predictions. */
 final class RandomTrialVerifier {
-  /** What a look at a server and an answer of it may take. */
+  /** The time allowed for a probe and a server's response. */
   private static final Duration IN_FLIGHT_TOLERANCE = Duration.ofSeconds(1);
 
-  /** So long the program may believe that all is well while nobody takes writes. */
+  /** How long the cluster may be reported as healthy while no node accepts writes. */
   private static final Duration MAX_DETECTION_DELAY = Duration.ofSeconds(8);
 
   /** So long writers may wait for a failover that was promised, or for a switchover. */
@@ -59,7 +59,7 @@ final class RandomTrialVerifier {
         seen.writes().stream()
             .filter(write -> missingIds.contains(write.id()) && !isTolerated(write))
             .count();
-    boolean atRisk = seen.told().stream().anyMatch(it -> it.payload().contains("at risk: "));
+    boolean atRisk = seen.reported().stream().anyMatch(it -> it.payload().contains("at risk: "));
     if (lostCount > 0
         && !wasExemptionReported()
         && (clusterSpec.policy().maxLossBytes() == 0 || !atRisk)) {
@@ -82,7 +82,7 @@ final class RandomTrialVerifier {
   private boolean wasExemptionReported() {
     return clusterSpec.syncCommitExemptions().stream()
         .anyMatch(owner ->
-            seen.told().stream()
+            seen.reported().stream()
                 .map(EmittedEvent::payload)
                 .anyMatch(it ->
                     it.contains("where synchronous commit is reduced or disabled: ")
@@ -115,15 +115,15 @@ final class RandomTrialVerifier {
   }
 
   /**
-   * Where commits wait for nobody, an old primary takes writes from its return until it is fenced:
-   * {@link #checkSingleWriter} has a limit for that.
+   * With asynchronous commits, a former primary accepts writes from its return until it is fenced.
+   * {@link #checkSingleWriter} limits that time.
    */
   private boolean isTolerated(Write write) {
     return (isOnReturnedNode(write) && !clusterSpec.isProtected(write.node()))
         || isRestoredFromBackup(write.node());
   }
 
-  /** Whether it was taken by a server that had been away, and is not the primary any more. */
+  /** Whether the write was accepted by a server that has returned and is no longer the primary. */
   private boolean isOnReturnedNode(Write write) {
     return !write.node().equals(seen.last()) && write.sentNanos() - returnNanos(write.node()) > 0;
   }
@@ -132,7 +132,7 @@ final class RandomTrialVerifier {
     return seen.startedAgain().getOrDefault(node, seen.back());
   }
 
-  /** Whoever was restored as a server of its own has clients of its own. */
+  /** A node restored as an independent server has its own clients. */
   private boolean isRestoredFromBackup(String node) {
     return clusterSpec.faults().stream()
         .filter(fault -> fault.kind() == Kind.RESTORED)
@@ -198,7 +198,7 @@ final class RandomTrialVerifier {
   }
 
   private void checkPredictedSwitchoversComplete() {
-    for (Ordered operation : seen.orders()) {
+    for (Requested operation : seen.orders()) {
       // That such sessions undo a switchover is said before, and seen only when one begins.
       boolean blockedByExemptSessions =
           !clusterSpec.syncCommitExemptions().isEmpty()
@@ -237,13 +237,13 @@ final class RandomTrialVerifier {
     if (seen.writtenAgain()) {
       return;
     }
-    // An old primary stays out of use until somebody makes it a standby.
+    // A former primary is unusable until it rejoins as a standby.
     long out =
         clusterSpec.names().stream()
             .filter(it -> !it.equals(seen.last()))
             .filter(it -> isRestoredFromBackup(it) || it.equals(clusterSpec.names().getFirst()))
             .count();
-    // One whose replay stands still confirms nothing, until whoever wanted it so lets it go on.
+    // A standby with stalled replay confirms nothing until an operator resumes it.
     int stalledStandbys = diagnosis().split("its replay|WAL replay is paused", -1).length - 1;
     boolean enoughStandbys =
         clusterSpec.nodes().size() - 1 - out - stalledStandbys >= clusterSpec.needed();

@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.failover.api.Operation.State;
 import org.failoverdashboard.faults.RandomFault.Kind;
-import org.failoverdashboard.faults.RandomTrial.Ordered;
+import org.failoverdashboard.faults.RandomTrial.Requested;
 import org.failoverdashboard.faults.RandomTrial.Seen;
 import org.failoverdashboard.lab.writers.SplitBrainDetector.Write;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,7 @@ class RandomTrialVerifierTest {
         .startsWith("durable: 1 of 39 acknowledged rows are missing");
   }
 
-  /** Nobody waited for these rows, which is right only where it was said. */
+  /** These rows were committed asynchronously. Their loss is acceptable only if it was reported. */
   @Test
   void toleratesReportedLossOfAsynchronousCommits() {
     RandomCluster localCommitScenario =
@@ -140,7 +140,7 @@ class RandomTrialVerifierTest {
 
   @Test
   void detectsAbandonedPredictedSwitchover() {
-    Ordered abandoned = new Ordered(true, State.ABANDONED, "no answer");
+    Requested abandoned = new Requested(true, State.ABANDONED, "no answer");
 
     assertThat(
             RandomTrialVerifier.findViolations(
@@ -176,14 +176,14 @@ class RandomTrialVerifierTest {
   }
 
   private static Seen trialResult(
-      List<Long> missingIds, List<Ordered> operations, List<Write> writes) {
+      List<Long> missingIds, List<Requested> operations, List<Write> writes) {
     return trialResult(List.of(), missingIds, operations, writes);
   }
 
   private static Seen trialResult(
       List<EmittedEvent> events,
       List<Long> missingIds,
-      List<Ordered> operations,
+      List<Requested> operations,
       List<Write> writes) {
     return trialResult(events, missingIds, operations, writes, 40 * SECOND_NANOS);
   }
@@ -194,7 +194,7 @@ class RandomTrialVerifierTest {
   private static Seen trialResult(
       List<EmittedEvent> events,
       List<Long> missingIds,
-      List<Ordered> operations,
+      List<Requested> operations,
       List<Write> writes,
       long restartNanos) {
     return new Seen(

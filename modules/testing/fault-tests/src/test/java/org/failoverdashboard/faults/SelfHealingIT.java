@@ -67,7 +67,7 @@ class SelfHealingIT extends DedicatedLab {
   @Test
   void releasesCommitsWaitingForReplayDespiteConnectionLimit() {
     LabNode standby = lab.standbys().getFirst();
-    String limit = "alter role " + lab.cluster.observer().user() + " connection limit ";
+    String limit = "alter role " + lab.cluster.dashboardRole().user() + " connection limit ";
     lab.execute(lab.primary(), limit + 0);
     lab.execute(standby, "select pg_wal_replay_pause()");
     try {

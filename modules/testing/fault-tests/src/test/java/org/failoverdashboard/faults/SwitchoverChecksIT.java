@@ -80,7 +80,7 @@ class SwitchoverChecksIT {
     try (FaultLab lab = start()) {
       LabNode standby = lab.standbys().getFirst();
       Path file = standby.server().dataDirectory().resolve("passwords");
-      String password = lab.cluster.observer().password();
+      String password = lab.cluster.dashboardRole().password();
       Files.writeString(
           file, "*:%d:*:*:%s%n".formatted(lab.primary().replicationAddress().port(), password));
       Files.setOwner(file, Files.getOwner(file.getParent()));
@@ -123,7 +123,7 @@ class SwitchoverChecksIT {
   private static void assertNoPasswordLogged(FaultLab lab) throws IOException {
     for (LabNode node : lab.cluster.nodes()) {
       assertThat(Files.readString(node.server().settings().log()))
-          .doesNotContain(lab.cluster.observer().password());
+          .doesNotContain(lab.cluster.dashboardRole().password());
     }
   }
 

@@ -77,7 +77,7 @@ class TroubledPrimaryIT extends DedicatedLab {
       lab.assertNoFailoverFor(Duration.ofSeconds(2));
     } finally {
       lab.execute(
-          primary, "alter role failover password '" + lab.cluster.observer().password() + "'");
+          primary, "alter role failover password '" + lab.cluster.dashboardRole().password() + "'");
     }
     lab.assertPrimary(primary);
   }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TwoInstallationsIT {
   private static final ClusterId CLUSTER_ID = new ClusterId(NodeFixtures.id(CLUSTER));
 
-  /** What stands on a server of whoever holds it. */
+  /** Reads the ownership marker on a server. */
   private static final String OWNERSHIP_MARKER_SQL =
       "select coalesce(max(setconfig::text), '') from pg_db_role_setting"
           + " where setconfig::text like '%held by%'";
@@ -79,7 +79,7 @@ class TwoInstallationsIT {
         assertThat(lab.controlDatabase.countFailovers(CLUSTER, "COMPLETED")).isEqualTo(1);
         lab.restoreAndVerify();
 
-        // As if it had been lost in its failover, and came back now.
+        // Simulate an installation that was lost during its failover and now returns.
         lab.instances().getFirst().close();
         lab.controlDatabase.execute("update failover set state = 'RUNNING', ended_at = null");
         lab.controlDatabase.expireLease();
@@ -162,9 +162,9 @@ class TwoInstallationsIT {
   }
 
   /**
-   * The control database was restored, or failed over without its last seconds, and the old primary
-   * is back. Of two nodes nobody else could say which one the cluster follows, whose clients are
-   * led there while everything is paused, as after a restore.
+   * The control database was restored, or lost its last seconds in a failover, and the former
+   * primary has returned. With two nodes, no other standby shows which one is the primary. Clients
+   * must be routed to it even while the cluster is paused, as after a restore.
    */
   @Test
   void identifiesPrimaryFromNodesAfterTermRecordIsLost() throws SQLException {
@@ -209,19 +209,19 @@ class TwoInstallationsIT {
     InstanceNetwork network = new InstanceNetwork(lab.cluster, controlDatabase, lab.time);
     return new InProcessInstance(
         new LabInstanceSettings(
-            "copy", network.controlAddress(), network.addresses(), lab.cluster.observer()),
+            "copy", network.controlAddress(), network.addresses(), lab.cluster.dashboardRole()),
         network);
   }
 
   private static boolean isMonitorOnly(InProcessInstance inProcessInstance) {
-    return readiness(inProcessInstance).filter(Readiness::watchedOnly).isPresent();
+    return readiness(inProcessInstance).filter(Readiness::monitorOnly).isPresent();
   }
 
   private static Optional<Readiness> readiness(InProcessInstance inProcessInstance) {
     return inProcessInstance.instance().readinessService().latest(CLUSTER_ID);
   }
 
-  /** The primary dies, and whoever that control database belongs to replaces it. */
+  /** Kills the primary and waits until the installation with this control database replaces it. */
   private static LabNode killPrimaryAndAwaitFailover(
       FaultLab lab, LabControlDatabase controlDatabase) {
     LabNode oldPrimary = lab.primary();

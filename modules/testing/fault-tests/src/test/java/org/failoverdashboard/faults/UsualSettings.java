@@ -6,9 +6,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Settings of PostgreSQL with the values that people give them: its own defaults, those of Debian's
- * packages, of Patroni's bootstrap, Spilo, GitLab's packages and the big clouds' parameter groups,
- * and what tuning guides advise. A value that stands twice is twice as common.
+ * Commonly used values of PostgreSQL settings. They come from the defaults of PostgreSQL, Debian's
+ * packages, Patroni's bootstrap, Spilo, GitLab's packages and the major clouds' parameter groups,
+ * and from tuning guides. A value that is listed twice is twice as likely.
  */
 final class UsualSettings {
   /**
@@ -105,7 +105,7 @@ final class UsualSettings {
     return new Row(name, 0, List.of(values));
   }
 
-  /** Some that somebody set; the others are left as they come. */
+  /** Returns a random subset of the settings. The others keep their defaults. */
   static Map<String, String> randomSettings(int version, RandomGenerator random) {
     double probability = random.nextDouble();
     Map<String, String> settings = new TreeMap<>();

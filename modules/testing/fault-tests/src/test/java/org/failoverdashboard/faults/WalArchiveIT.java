@@ -359,7 +359,7 @@ class WalArchiveIT {
             "--no-sync",
             "--pgdata=" + archiveDirectory().resolve("backup"),
             "--dbname=host=127.0.0.1 port=%d user=failover password=%s"
-                .formatted(lab.primary().server().port(), lab.cluster.observer().password())));
+                .formatted(lab.primary().server().port(), lab.cluster.dashboardRole().password())));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();

@@ -125,7 +125,7 @@ final class LostPrimaryScenariosTest {
     }
   }
 
-  /** Whoever leads next finds a promotion that was intended, and nobody there to be promoted. */
+  /** The next leader finds a recorded promotion whose candidate is down. */
   @Test
   void scenario20UsesNextCandidateWhenCandidateAndLeaderCrash() {
     try (Stage stage = Stage.create(fiveNodes(), 2)) {
@@ -142,7 +142,7 @@ final class LostPrimaryScenariosTest {
     }
   }
 
-  /** It comes back as a primary that nobody published: it must not serve anybody. */
+  /** The node returns as an unpublished primary and must not serve clients. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void scenario20FencesCrashedPromotedNodeOnReturn(int instanceCount) {

@@ -29,15 +29,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Regions that are lost, and what looks like it. Whatever a lost region explains is failed over by
- * itself; where nothing explains it the storm brake holds, and nobody is touched. Afterwards all is
- * mended, and every cluster is whole again.
+ * Tests region losses and faults that resemble them. Failures that a region loss explains are
+ * failed over automatically. Otherwise the circuit breaker trips and no node is changed. After the
+ * faults are cleared, every cluster must be healthy again.
  */
 final class LostRegionTest {
   private static final int SMALL_FLEET_SIZE = 12;
   private static final int LARGE_FLEET_SIZE = 300;
 
-  /** What happens, and whether the brake holds then. */
+  /** A fault, and whether it trips the circuit breaker. */
   enum Trouble {
     LOST(false, fleet -> fleet.failRegions(fleet.homeRegion)),
 
@@ -54,7 +54,7 @@ final class LostRegionTest {
           fleet.stage.simulationRun.control().phase(SimulatedControlDatabase.Phase.UP);
         }),
 
-    /** Its primaries live, and an observer with them. */
+    /** The region is isolated. Its primaries and its instance keep running. */
     CUT_OFF(false, fleet -> fleet.isolateHomeRegion(false)),
 
     FLAPPING(
@@ -81,10 +81,13 @@ final class LostRegionTest {
     /** The breaker trips, but the two remaining instances confirm lossless failovers. */
     TWO_AT_ONCE(true, fleet -> fleet.failRegions(fleet.homeRegion, fleet.neighborRegion())),
 
-    /** The control database stands there too: whoever leads there sees nobody else. */
+    /**
+     * The control database is in the isolated region too, so the leader there reaches no other
+     * region.
+     */
     ALONE(true, fleet -> fleet.isolateHomeRegion(true)),
 
-    /** Standbys elsewhere go on hearing its primaries. */
+    /** Standbys in other regions keep streaming from its primaries. */
     UNSEEN(
         true,
         fleet ->
@@ -120,7 +123,7 @@ final class LostRegionTest {
     run(LARGE_FLEET_SIZE, "eu", trouble);
   }
 
-  /** An observer stands in some. */
+  /** Some of these regions also host an instance. */
   @ParameterizedTest
   @ValueSource(strings = {"us", "ap", "sa", "af", "oc"})
   @Tag("large-fleets")
@@ -128,7 +131,10 @@ final class LostRegionTest {
     run(LARGE_FLEET_SIZE, region, Trouble.LOST);
   }
 
-  /** The other two observers stand there. Who is alone with the records is tried in eu. */
+  /**
+   * These regions host the other two instances. Isolation together with the control database is
+   * tested in eu.
+   */
   @ParameterizedTest
   @MethodSource("regionalFaults")
   @Tag("large-fleets")
@@ -176,7 +182,10 @@ final class LostRegionTest {
     }
   }
 
-  /** Clusters over six regions, half of their primaries in one; observers stand in three. */
+  /**
+   * Clusters in six regions, with half of the primaries in one region. Three regions host an
+   * instance.
+   */
   private static final class Fleet implements AutoCloseable {
     private static final List<String> REGIONS = List.of("eu", "us", "ap", "sa", "af", "oc");
     private static final int INSTANCE_COUNT = 3;
@@ -195,7 +204,9 @@ final class LostRegionTest {
       stage.run(2);
     }
 
-    /** All observers have to agree, and commits wait for both standbys: any has everything. */
+    /**
+     * All instances must agree. Commits wait for both standbys, so either one holds all of them.
+     */
     private ClusterSpec cluster(int number) {
       String name = "cluster-" + number;
       List<String> nodeNames = IntStream.rangeClosed(1, 3).mapToObj(n -> name + "-" + n).toList();
@@ -238,7 +249,7 @@ final class LostRegionTest {
           });
     }
 
-    /** Everything there lives, and reaches nobody elsewhere. */
+    /** Isolates the home region. Its hosts keep running but reach no other region. */
     void isolateHomeRegion(boolean includeControlDatabase) {
       List<String> isolatedHosts =
           new ArrayList<>(servers(homeRegion).stream().map(SimulatedServer::name).toList());

@@ -279,7 +279,7 @@ final class ManagedReplicationScenariosTest {
     SimulationBatch batch =
         SimulationBatch.run(1, seedCount, RandomSimulationRun::runManaged, maxFailures);
     assertThat(batch.failed().stream().map(Throwable::getMessage).toList()).isEmpty();
-    assertThat(batch.tally().worlds()).isEqualTo(seedCount);
+    assertThat(batch.tally().runs()).isEqualTo(seedCount);
     assertThat(batch.tally().failovers()).isGreaterThanOrEqualTo(seedCount / 10);
   }
 }

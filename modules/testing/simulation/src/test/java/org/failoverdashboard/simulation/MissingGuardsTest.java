@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The worlds can fail: with each guard of the program missing, an invariant is broken. */
+/** Shows that the simulation detects faults: disabling any safeguard violates an invariant. */
 final class MissingGuardsTest {
   private static final ClusterSpec SYNCHRONOUS = ClusterSpec.of("orders", 3, ANY_1, policy(1, 0));
 
@@ -186,7 +186,7 @@ final class MissingGuardsTest {
         .isEqualTo("fenced");
   }
 
-  /** A role's own setting goes before the server's; nobody confirms what it writes. */
+  /** A role's setting overrides the server's read-only default, and its commits need no standby. */
   @Test
   void readOnlyFenceAloneDoesNotStopForcedWrites() {
     ClusterSpec lossAllowedSpec =
@@ -207,7 +207,9 @@ final class MissingGuardsTest {
         .isEqualTo("fenced");
   }
 
-  /** The primary is gone, nothing may be lost, and somebody restores a standby from a backup. */
+  /**
+   * The primary is down and no data loss is allowed. An operator restores a standby from a backup.
+   */
   @Test
   void publishesRestoredServerWithoutTimelineCheck() {
     ClusterSpec asynchronous = ClusterSpec.of("orders", 3, ASYNCHRONOUS, policy(1, 0));
@@ -314,7 +316,7 @@ final class MissingGuardsTest {
         .forEach(nextLeader -> stage.simulationRun.cut(nextLeader.host(), "orders-2", true));
   }
 
-  /** Row 6: whoever is promoted reaches no standby either, or has to be one that was cut off. */
+  /** Scenario 6. A promoted node would either reach no standby or be one that was disconnected. */
   @Test
   void replacesLivePrimaryIfStalledCommitsCountAsFailure() {
     assertSafeguardMatters(

@@ -38,7 +38,7 @@ final class NetworkScenariosTest {
     }
   }
 
-  /** Its commits wait, and nobody else could take them either: a failover would not help. */
+  /** Its commits wait, but no other node could complete them either. A failover would not help. */
   @Test
   void scenario6KeepsPrimaryDisconnectedOnlyFromStandbys() {
     try (Stage stage = Stage.create(ANY_1, 1)) {

@@ -255,7 +255,7 @@ final class OverlappingFaultScenariosTest {
   private static NodeObservations observed(Stage stage, int node) {
     return stage
         .leader()
-        .observer()
+        .instance()
         .sees(stage.spec.cluster().id())
         .orElseThrow()
         .observations()

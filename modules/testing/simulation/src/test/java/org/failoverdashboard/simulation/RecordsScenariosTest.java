@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The control database or Redis is away: rows 12 and 13. */
+/** Scenarios 12 and 13: the control database or Redis is unavailable. */
 final class RecordsScenariosTest {
   /** Calls to the outside that the leader makes from the death of the primary on. */
   private static final int CALLS_BEFORE_PROMOTION = 19;
@@ -48,8 +48,8 @@ final class RecordsScenariosTest {
   }
 
   /**
-   * Whoever leads next finds standbys that were cut, and no record of it. From the promotion on a
-   * person has to say who the primary is.
+   * The next leader finds detached standbys and no record of the failover. Once a node has been
+   * promoted, a user must choose the primary.
    */
   @Test
   @Tag("slow")

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A failover would be wrong, and an operator is told: rows 8, 9, 14, 15, 16 and 22. */
+/** Scenarios 8, 9, 14, 15, 16 and 22: a failover would be unsafe, so an operator is alerted. */
 final class RefusalScenariosTest {
   @Test
   void scenario8DoesNotPromoteStaleStandby() {

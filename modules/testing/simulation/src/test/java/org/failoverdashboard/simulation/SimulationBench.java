@@ -110,7 +110,7 @@ final class SimulationBench {
             options.from(), seedCount, seed -> runSeed(seed, options.managed()), Integer.MAX_VALUE);
     List<Long> failedSeeds = batch.failed().stream().map(FailedWorld::seed).sorted().toList();
     writeReport(options, failedSeeds, batch.tally());
-    long passedCount = batch.tally().worlds();
+    long passedCount = batch.tally().runs();
     System.out.printf("All invariants held for %d of %d seeds.%n", passedCount, seedCount);
     if (!failedSeeds.isEmpty()) {
       System.out.printf(

@@ -164,7 +164,7 @@ final class Stage implements AutoCloseable {
     return simulationRun.recorded(spec).term();
   }
 
-  /** The rules and guards that were told as the reason why nothing is done. */
+  /** Returns the rules and guards that were reported as blocking a failover. */
   List<String> blockedBy() {
     return events.stream()
         .filter(event -> event.type().equals("incident.blocked"))
@@ -177,11 +177,11 @@ final class Stage implements AutoCloseable {
     return events.stream().filter(event -> event.type().equals(type)).count();
   }
 
-  /** What the first observer makes of the cluster. */
+  /** Returns the first instance's diagnosis of the cluster. */
   String diagnosis() {
     return simulationRun
         .machine(1)
-        .observer()
+        .instance()
         .sees(spec.cluster().id())
         .map(observed -> observed.diagnosis().kind().name())
         .orElse("");

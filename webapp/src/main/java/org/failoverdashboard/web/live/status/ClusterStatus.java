@@ -48,8 +48,8 @@ public record ClusterStatus(
    * A summary of the latest readiness checks; GET /clusters/{name}/readiness has the details.
    *
    * @param now whether a primary failure would be handled automatically
-   * @param needsSomebody whether a finding needs an operator
-   * @param watchedOnly whether the cluster is only monitored
+   * @param needsAction whether a finding needs an operator
+   * @param monitorOnly whether the cluster is only monitored
    * @param findings the number of findings
    * @param unverified the number of checks that could not run
    * @param clientsMisrouted whether a route of the applications misses the primary
@@ -57,8 +57,8 @@ public record ClusterStatus(
    */
   public record Ready(
       boolean now,
-      @JsonProperty("needs_somebody") boolean needsSomebody,
-      @JsonProperty("watched_only") boolean watchedOnly,
+      @JsonProperty("needs_somebody") boolean needsAction,
+      @JsonProperty("watched_only") boolean monitorOnly,
       int findings,
       int unverified,
       boolean clientsMisrouted,
@@ -67,7 +67,7 @@ public record ClusterStatus(
       return new Ready(
           verdictIsReady,
           readiness.needsOperator(),
-          readiness.watchedOnly(),
+          readiness.monitorOnly(),
           readiness.findings().size(),
           readiness.unverified().size(),
           readiness.findings().stream()
@@ -80,8 +80,8 @@ public record ClusterStatus(
     private Ready withDiagnosis(Diagnosis.Kind diagnosis) {
       return new Ready(
           now && diagnosis.acceptsWrites(),
-          needsSomebody,
-          watchedOnly,
+          needsAction,
+          monitorOnly,
           findings,
           unverified,
           clientsMisrouted,

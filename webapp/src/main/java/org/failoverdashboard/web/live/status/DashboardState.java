@@ -21,32 +21,32 @@ import org.jspecify.annotations.Nullable;
 /**
  * The complete dashboard state at one point in time.
  *
- * @param observer this instance's name
- * @param observers all instances, this one first
+ * @param instance this instance's name
+ * @param instances all instances, this one first
  * @param incidents newest first
  * @param events newest first
  * @param simulations running ones, newest first
- * @param handsOff paused clusters and nodes in maintenance
+ * @param suspended paused clusters and nodes in maintenance
  */
 public record DashboardState(
-    @JsonProperty("observer") String observer,
-    @JsonProperty("observers") List<ObserverStatus> observers,
+    @JsonProperty("observer") String instance,
+    @JsonProperty("observers") List<InstanceStatus> instances,
     List<ClusterStatus> clusters,
     List<Region> regions,
     List<Incident> incidents,
     List<DomainEvent> events,
     List<Degraded> degraded,
     List<SimulationItem> simulations,
-    @JsonProperty("hands_off") List<HandsOffItem> handsOff) {
+    @JsonProperty("hands_off") List<SuspendedItem> suspended) {
   public DashboardState {
-    observers = List.copyOf(observers);
+    instances = List.copyOf(instances);
     clusters = List.copyOf(clusters);
     regions = List.copyOf(regions);
     incidents = List.copyOf(incidents);
     events = List.copyOf(events);
     degraded = List.copyOf(degraded);
     simulations = List.copyOf(simulations);
-    handsOff = List.copyOf(handsOff);
+    suspended = List.copyOf(suspended);
   }
 
   /** This picture with only what is of visible clusters. */
@@ -62,8 +62,8 @@ public record DashboardState(
             .map(NodeStatus::region)
             .collect(Collectors.toUnmodifiableSet());
     return new DashboardState(
-        observer,
-        observers.stream().map(instance -> instance.restrictTo(visibleClusters)).toList(),
+        instance,
+        instances.stream().map(instance -> instance.restrictTo(visibleClusters)).toList(),
         visibleStatuses,
         regions.stream().filter(region -> regionCodes.contains(region.code())).toList(),
         incidents.stream().filter(incident -> visibleClusters.sees(incident.cluster())).toList(),
@@ -72,14 +72,14 @@ public record DashboardState(
         simulations.stream()
             .flatMap(simulation -> simulation.seenBy(visibleClusters).stream())
             .toList(),
-        handsOff.stream().filter(item -> visibleClusters.sees(item.cluster())).toList());
+        suspended.stream().filter(item -> visibleClusters.sees(item.cluster())).toList());
   }
 
   /** This picture with so many events and incidents at most, and all open incidents. */
   DashboardState limitHistory(int maxIncidents, int maxEvents) {
     return new DashboardState(
-        observer,
-        observers,
+        instance,
+        instances,
         clusters,
         regions,
         IntStream.range(0, incidents.size())
@@ -89,7 +89,7 @@ public record DashboardState(
         events.stream().limit(maxEvents).toList(),
         degraded,
         simulations,
-        handsOff);
+        suspended);
   }
 
   /**
@@ -100,7 +100,7 @@ public record DashboardState(
    *     document
    * @param until when it expires; null if it must be ended manually
    */
-  public record HandsOffItem(
+  public record SuspendedItem(
       String cluster,
       @Nullable String node,
       @Nullable Actor by,
@@ -109,12 +109,12 @@ public record DashboardState(
       @Nullable Instant until) {
 
     /** Of these clusters, each followed by its nodes. */
-    static List<HandsOffItem> from(List<Cluster> clusters) {
-      return clusters.stream().flatMap(HandsOffItem::from).toList();
+    static List<SuspendedItem> from(List<Cluster> clusters) {
+      return clusters.stream().flatMap(SuspendedItem::from).toList();
     }
 
-    private static Stream<HandsOffItem> from(Cluster cluster) {
-      Stream<HandsOffItem> pausedItems =
+    private static Stream<SuspendedItem> from(Cluster cluster) {
+      Stream<SuspendedItem> pausedItems =
           cluster.paused() ? Stream.of(from(cluster, null, cluster.pausedBy())) : Stream.empty();
       return Stream.concat(
           pausedItems,
@@ -123,11 +123,11 @@ public record DashboardState(
               .map(node -> from(cluster, node.name(), node.maintainedBy())));
     }
 
-    private static HandsOffItem from(
+    private static SuspendedItem from(
         Cluster cluster, @Nullable String node, @Nullable Suspension suspension) {
       return suspension == null
-          ? new HandsOffItem(cluster.name(), node, null, null, null, null)
-          : new HandsOffItem(
+          ? new SuspendedItem(cluster.name(), node, null, null, null, null)
+          : new SuspendedItem(
               cluster.name(),
               node,
               suspension.by(),

@@ -13,7 +13,7 @@ import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.web.live.status.DashboardState.HandsOffItem;
+import org.failoverdashboard.web.live.status.DashboardState.SuspendedItem;
 
 /** Builds the current dashboard state from memory. */
 @ApplicationScoped
@@ -52,7 +52,7 @@ public class DashboardStateService {
         events.recent(maxEvents).stream().map(RecordedEvent::event).toList(),
         degradedComponents.degraded(),
         simulationService.running().stream().map(SimulationItem::of).toList(),
-        HandsOffItem.from(inventory.clusters()));
+        SuspendedItem.from(inventory.clusters()));
   }
 
   ClusterStatus status(ClusterView view) {

@@ -67,7 +67,7 @@ public class DegradedComponents {
               components.add(
                   new Degraded("failover", "No failover can be started: " + reason + ".")));
     }
-    MassFailure massFailure = circuitBreaker.state().storm();
+    MassFailure massFailure = circuitBreaker.state().massFailure();
     if (massFailure != null) {
       components.add(
           new Degraded(

@@ -20,7 +20,7 @@ import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
-import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
+import org.failoverdashboard.web.live.status.InstanceStatus.Sees;
 
 /**
  * Lists the instances and their views of each cluster. Combines cached data from the control
@@ -33,13 +33,13 @@ public class InstanceStatusService {
   @Inject private MonitoringService monitoring;
   @Inject private Time time;
 
-  /** This observer first, the others by name. */
-  public List<ObserverStatus> now() {
+  /** Returns this instance first, then the others sorted by name. */
+  public List<InstanceStatus> now() {
     Map<String, List<PeerView>> viewsByPeer =
         peerViews.all().stream()
-            .collect(groupingBy(PeerView::observer, LinkedHashMap::new, toList()));
+            .collect(groupingBy(PeerView::instance, LinkedHashMap::new, toList()));
     List<RunningInstance> running = instanceRegistry.all();
-    List<ObserverStatus> statuses = new ArrayList<>();
+    List<InstanceStatus> statuses = new ArrayList<>();
     statuses.add(localStatus(running));
     running.stream()
         .filter(it -> !it.here())
@@ -53,9 +53,9 @@ public class InstanceStatusService {
     return statuses;
   }
 
-  private ObserverStatus localStatus(List<RunningInstance> running) {
+  private InstanceStatus localStatus(List<RunningInstance> running) {
     Optional<RunningInstance> self = running.stream().filter(RunningInstance::here).findFirst();
-    return new ObserverStatus(
+    return new InstanceStatus(
         monitoring.instanceName(),
         true,
         self.filter(RunningInstance::leads).isPresent(),
@@ -65,9 +65,9 @@ public class InstanceStatusService {
         monitoring.all().stream().map(this::localObservation).toList());
   }
 
-  private static ObserverStatus registeredStatus(RunningInstance it, List<PeerView> peerViews) {
+  private static InstanceStatus registeredStatus(RunningInstance it, List<PeerView> peerViews) {
     long ageMs = Math.min(it.age().toMillis(), ageMs(peerViews));
-    return new ObserverStatus(
+    return new InstanceStatus(
         it.name(),
         false,
         it.leads(),
@@ -77,11 +77,11 @@ public class InstanceStatusService {
         peerViews.stream().map(InstanceStatusService::item).toList());
   }
 
-  private static ObserverStatus unregisteredStatus(String name, List<PeerView> peerViews) {
+  private static InstanceStatus unregisteredStatus(String name, List<PeerView> peerViews) {
     long ageMs = ageMs(peerViews);
     boolean heartbeatLost = ageMs >= RunningInstance.HEARTBEAT_TIMEOUT.toMillis();
     List<Sees> sees = peerViews.stream().map(InstanceStatusService::item).toList();
-    return new ObserverStatus(name, false, false, heartbeatLost, null, ageMs, sees);
+    return new InstanceStatus(name, false, false, heartbeatLost, null, ageMs, sees);
   }
 
   private static long ageMs(List<PeerView> peerViews) {
@@ -95,7 +95,7 @@ public class InstanceStatusService {
         peerView.diagnosis(),
         peerView.evidence(),
         peerView.unusable().stream()
-            .map(it -> new ObserverStatus.Unusable(it.node(), it.kind(), it.since()))
+            .map(it -> new InstanceStatus.Unusable(it.node(), it.kind(), it.since()))
             .toList());
   }
 
@@ -110,11 +110,11 @@ public class InstanceStatusService {
             .toList());
   }
 
-  private Optional<ObserverStatus.Unusable> findUnusable(NodeObservations node) {
+  private Optional<InstanceStatus.Unusable> findUnusable(NodeObservations node) {
     long nowNanos = time.nanoTime();
     Duration elapsed = Duration.ofNanos(nowNanos - node.unusableSince().orElse(nowNanos));
     Instant since = time.now().minus(elapsed);
     return node.failure()
-        .map(failed -> new ObserverStatus.Unusable(node.node().name(), failed.kind(), since));
+        .map(failed -> new InstanceStatus.Unusable(node.node().name(), failed.kind(), since));
   }
 }

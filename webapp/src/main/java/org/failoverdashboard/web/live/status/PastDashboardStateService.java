@@ -78,7 +78,7 @@ public class PastDashboardStateService {
   }
 
   private static String describeEvidence(PastCluster cluster) {
-    return cluster.watched()
+    return cluster.monitored()
         ? cluster.evidence()
         : "not monitored at that time; last seen at %s: %s"
             .formatted(cluster.changedAt(), cluster.evidence());

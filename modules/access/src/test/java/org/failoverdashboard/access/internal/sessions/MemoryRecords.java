@@ -63,7 +63,7 @@ final class MemoryRecords implements SessionRepository {
     return Set.copyOf(tokens.keySet());
   }
 
-  /** How often somebody looked for a token. */
+  /** Returns the number of token lookups. */
   int lookupCount() {
     return lookupCount;
   }

@@ -89,7 +89,7 @@ public final class FailoverCircuitBreaker {
                 reason,
                 Map.of(
                     "failing", massFailure.failing(),
-                    "watched", massFailure.watched(),
+                    "watched", massFailure.monitored(),
                     "lasting_ms", massFailure.lasting().toMillis())));
   }
 
@@ -129,7 +129,7 @@ public final class FailoverCircuitBreaker {
           "fleet.storm_brake_engaged",
           instanceActor,
           now.describe() + ": automatic failover is blocked until the circuit breaker is released",
-          Map.of("failing", now.failing(), "watched", now.watched()));
+          Map.of("failing", now.failing(), "watched", now.monitored()));
     }
   }
 }

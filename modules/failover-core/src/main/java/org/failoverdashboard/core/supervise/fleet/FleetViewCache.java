@@ -25,13 +25,13 @@ final class FleetViewCache {
   /**
    * One view of the fleet.
    *
-   * @param storm the circuit breaker's result for this view
+   * @param massFailure the circuit breaker's result for this view
    * @param suspected the number of suspected primaries
    * @param lostTogether cached results per pair of regions
    */
   record CachedFleetView(
       RegionOutageDetector fleet,
-      @Nullable MassFailure storm,
+      @Nullable MassFailure massFailure,
       long suspected,
       Map<List<String>, Boolean> lostTogether,
       long untilNanos) {

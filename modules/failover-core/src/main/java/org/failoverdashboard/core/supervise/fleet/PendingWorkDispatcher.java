@@ -45,9 +45,9 @@ public record PendingWorkDispatcher(
     List<FailoverClaim> runningClaims = failoverRepository.running(leaseToken);
     removeEndedFailovers(
         startedClusters,
-        runningClaims.stream().map(claim -> claim.electorate().cluster().id()).toList());
+        runningClaims.stream().map(claim -> claim.topology().cluster().id()).toList());
     for (FailoverClaim claim : runningClaims) {
-      receiver.resume(claim.electorate().cluster().id(), claim);
+      receiver.resume(claim.topology().cluster().id(), claim);
     }
     for (RecordedIncident incident : failoverRepository.openIncidents()) {
       receiver.takeOverIncident(incident.cluster(), incident);

@@ -272,7 +272,7 @@ public final class SnapshotFactory {
   }
 
   /** Sets the known instances. */
-  public void observers(List<KnownInstance> knownInstances) {
+  public void instances(List<KnownInstance> knownInstances) {
     instances = List.copyOf(knownInstances);
   }
 
@@ -283,7 +283,7 @@ public final class SnapshotFactory {
   }
 
   /** How many have to agree that the primary of this cluster is unusable. */
-  public int observersRequired(ClusterObserved observed) {
+  public int requiredVotes(ClusterObserved observed) {
     int requiredVotes = observed.observations().cluster().policy().observersRequired();
     Integer voterCount = voterCount(observed, fleetViews::refreshView);
     return voterCount == null ? requiredVotes : Math.min(requiredVotes, voterCount);
@@ -347,8 +347,8 @@ public final class SnapshotFactory {
         createContext(
             new ClusterObserved(snapshot.observations(), snapshot.diagnosis()),
             fleetViews::refreshView);
-    return (exempt || now.storm() == null)
-        && Objects.equals(now.electors(), previousContext.electors());
+    return (exempt || now.massFailure() == null)
+        && Objects.equals(now.voters(), previousContext.voters());
   }
 
   /** Returns the number of suspected primaries in the cached fleet view. */
@@ -441,7 +441,7 @@ public final class SnapshotFactory {
         runningFailovers.contains(observed.observations().cluster().id()),
         Duration.ofNanos(time.nanoTime() - startedNanos),
         sinceLastFailover(observed.observations().cluster().id()),
-        cachedFleetView == null ? null : cachedFleetView.storm(),
+        cachedFleetView == null ? null : cachedFleetView.massFailure(),
         null,
         unfencedNodes(observed.observations().cluster()),
         cachedFleetView == null ? null : voterCount(observed, () -> cachedFleetView),

@@ -18,7 +18,7 @@ public final class DecisionPayload {
     payload.put(
         "votes",
         decision.votes().stream()
-            .map(vote -> Map.of("observer", vote.observer(), "diagnosis", vote.diagnosis().name()))
+            .map(vote -> Map.of("observer", vote.instance(), "diagnosis", vote.diagnosis().name()))
             .toList());
     payload.put("vetoes", decision.vetoes().stream().map(DecisionPayload::vetoPayload).toList());
     payload.put("lifted", decision.overridden().stream().map(GuardVeto::guard).toList());

@@ -20,7 +20,7 @@ public final class ProgressGrace {
   private @Nullable Long voteWaitStart;
   private @Nullable Long fenceWaitStart;
 
-  /** Whether the failover waits only for votes, or for guards that votes or time can lift. */
+  /** Whether the failover waits only for votes, or for guards that votes or time can clear. */
   public boolean awaitsVotes(Decision decision, long nowNanos) {
     List<String> guards =
         decision.vetoes().stream()

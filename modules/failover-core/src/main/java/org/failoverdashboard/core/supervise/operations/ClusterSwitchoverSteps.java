@@ -37,7 +37,7 @@ abstract class ClusterSwitchoverSteps {
 
   /** Where the execution starts, and the leader token that it runs under. */
   record Start(
-      PendingOperation ordered, ClusterId standby, Begun at, OpenIncident open, long token) {}
+      PendingOperation operation, ClusterId standby, Begun at, OpenIncident open, long token) {}
 
   @FunctionalInterface
   interface Reached {
@@ -77,7 +77,7 @@ abstract class ClusterSwitchoverSteps {
     this.supervised = supervised;
     this.pollInterval = pollInterval;
     this.progress = start.at();
-    this.operation = start.ordered().atStep(progress);
+    this.operation = start.operation().atStep(progress);
     this.mainClusterId = operation.cluster();
     this.standby = start.standby();
     this.open = start.open();
@@ -160,7 +160,7 @@ abstract class ClusterSwitchoverSteps {
     supervisorContext.records().withdrawPrimary(mainClusterId, leaseToken);
     open.phase(
         IncidentPhase.WRITABLE,
-        supervisorContext.observer(),
+        supervisorContext.instance(),
         writer.name() + " accepts writes",
         open.withOutage("rto_ms", Map.of("node", writer.name())));
     Cluster formerMain = observations(mainClusterId).cluster();
@@ -338,7 +338,7 @@ abstract class ClusterSwitchoverSteps {
       open.outageBegan(formerLeader.unusableSince());
       open.phase(
           IncidentPhase.QUIESCED,
-          supervisorContext.observer(),
+          supervisorContext.instance(),
           formerLeader.node().name() + " no longer accepts writes",
           Map.of("node", formerLeader.node().name()));
     }

@@ -367,7 +367,7 @@ public final class ForwardedOperationRunner {
         open.outageBegan(formerPrimaryObservations.unusableSince());
         open.phase(
             IncidentPhase.QUIESCED,
-            supervisorContext.observer(),
+            supervisorContext.instance(),
             formerPrimaryObservations.node().name() + " no longer accepts writes",
             Map.of("node", formerPrimaryObservations.node().name()));
       }
@@ -386,7 +386,7 @@ public final class ForwardedOperationRunner {
           node, new NodeOperations.Promoted(state.timeline(), state.position()), null, false);
       open.phase(
           IncidentPhase.WRITABLE,
-          supervisorContext.observer(),
+          supervisorContext.instance(),
           node.name() + " accepts writes",
           open.withOutage("rto_ms", Map.of("node", node.name())));
       if (!primaryAdopted) {

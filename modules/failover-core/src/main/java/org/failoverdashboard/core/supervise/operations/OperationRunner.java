@@ -90,8 +90,8 @@ public final class OperationRunner {
   private static Decision decide(
       PendingOperation operation, DecisionSnapshot snapshot, Readiness readiness) {
     return operation.kind() == PendingOperation.Kind.DRILL
-        ? SwitchoverRules.drill(snapshot, operation.target(), readiness, operation.lifts())
-        : SwitchoverRules.decide(snapshot, operation.target(), readiness, operation.lifts());
+        ? SwitchoverRules.drill(snapshot, operation.target(), readiness, operation.overrides())
+        : SwitchoverRules.decide(snapshot, operation.target(), readiness, operation.overrides());
   }
 
   /** Checks readiness before writes are stopped, then executes the switchover. */
@@ -104,7 +104,7 @@ public final class OperationRunner {
     long token = supervisorContext.leadership().token();
     DecisionSnapshot snapshot = snapshotFactory.snapshot(observed);
     Decision decision = decide(operation, snapshot, readiness);
-    PreFailoverTopology preFailoverTopology = DecisionFacts.electorate(snapshot).orElse(null);
+    PreFailoverTopology preFailoverTopology = DecisionFacts.topology(snapshot).orElse(null);
     if (decision.outcome() != DecisionOutcome.SWITCH_OVER || preFailoverTopology == null) {
       refuse(operation, decision, token);
       return;
@@ -125,7 +125,7 @@ public final class OperationRunner {
           supervisorContext
               .slots()
               .prepare(
-                  cluster, target, operation.lifts().contains(LogicalSlotRules.SLOT_LOSS_RULE));
+                  cluster, target, operation.overrides().contains(LogicalSlotRules.SLOT_LOSS_RULE));
     } catch (NodeOperationException error) {
       refuse(
           operation, toRefusal(LogicalSlotRules.SLOT_LOSS_RULE, decision, error.reason()), token);
@@ -142,7 +142,7 @@ public final class OperationRunner {
     SwitchoverOptions options =
         new SwitchoverOptions(
             plan,
-            operation.lifts(),
+            operation.overrides(),
             operation.pauseLimit(),
             distant && followerRoundTrip.compareTo(DISTANT_ROUND_TRIP) >= 0,
             slots,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id also the id of the resulting failover or switchover, so that it runs only once
  * @param target the node to promote or adopt; null for the best candidate
- * @param lifts the ids of the overridden guards
+ * @param overrides the ids of the overridden guards
  * @param approved whether a second user approved possible data loss
  * @param across the state of a switchover to another cluster; otherwise null
  * @param maxPause how long a switchover may pause writes; null if its overrides decide
@@ -27,7 +27,7 @@ public record PendingOperation(
     ClusterId cluster,
     Kind kind,
     @Nullable NodeId target,
-    Set<String> lifts,
+    Set<String> overrides,
     Actor by,
     String reason,
     boolean approved,
@@ -58,7 +58,7 @@ public record PendingOperation(
   }
 
   public PendingOperation {
-    lifts = Set.copyOf(lifts);
+    overrides = Set.copyOf(overrides);
   }
 
   /** Returns a copy at the given step. */
@@ -68,7 +68,7 @@ public record PendingOperation(
         cluster,
         kind,
         target,
-        lifts,
+        overrides,
         by,
         reason,
         approved,
@@ -81,11 +81,13 @@ public record PendingOperation(
     if (maxPause != null) {
       return PauseLimit.of(maxPause);
     }
-    return lifts.contains(SwitchoverRules.LONG_PAUSE_RULE) ? PauseLimit.NONE : PauseLimit.DEFAULT;
+    return overrides.contains(SwitchoverRules.LONG_PAUSE_RULE)
+        ? PauseLimit.NONE
+        : PauseLimit.DEFAULT;
   }
 
   /** Returns the request in the form that the rules use. */
   public ManualFailoverRequest toFailoverRequest() {
-    return new ManualFailoverRequest(by, reason, target, lifts);
+    return new ManualFailoverRequest(by, reason, target, overrides);
   }
 }

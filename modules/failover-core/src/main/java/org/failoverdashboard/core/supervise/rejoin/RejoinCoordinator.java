@@ -583,7 +583,7 @@ public final class RejoinCoordinator {
   }
 
   private Actor instanceActor() {
-    return Actor.observer(monitoring.instanceName());
+    return Actor.instance(monitoring.instanceName());
   }
 
   /** While the primary may run on old data, any other node may hold rows that it lacks. */

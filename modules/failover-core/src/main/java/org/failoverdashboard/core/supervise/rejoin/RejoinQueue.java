@@ -17,7 +17,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  *
  * <p>Invariant: a rejoin never waits for a less urgent one, which may be a copy that takes hours.
  * One that should be short also passes those that have proved long, up to twice the limit. That
- * bound is needed because only the host can tell whether a rewind turns into a copy.
+ * bound is needed because only the host can determine whether a rewind turns into a copy.
  */
 final class RejoinQueue {
   private static final Duration LONG_REJOIN = Duration.ofMinutes(1);

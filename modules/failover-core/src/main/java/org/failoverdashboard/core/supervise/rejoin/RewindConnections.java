@@ -60,7 +60,7 @@ public final class RewindConnections {
             .write(
                 snapshot.cluster().name(),
                 "cluster.waiting_commits_terminated",
-                context.observer(),
+                context.instance(),
                 null,
                 "%s is running out of connections, so its oldest waiting commits are terminated until the rejoin ends"
                     .formatted(primary.node().name()),

@@ -107,7 +107,7 @@ class PendingWorkDispatcherTest {
     assertThatNoException().isThrownBy(this::readPendingWork);
   }
 
-  /** Whoever else promotes a node needs to hear whether it is dead to this observer, too. */
+  /** The instance that promotes a node needs this instance's vote on whether that node is dead. */
   @Test
   void nonLeaderVotesOnTheNodeBeingPromoted() throws FailoverLogException {
     fixture.testCluster =

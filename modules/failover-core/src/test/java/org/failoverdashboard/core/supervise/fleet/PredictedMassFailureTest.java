@@ -51,7 +51,7 @@ class PredictedMassFailureTest {
   void predictedFailureAddsToActualFailures() {
     fixture.fleet.addAll(TestFleet.scattered(6).failPrimaries(0, 1).observedClusters());
 
-    assertThat(snapshotFactory.ifPrimaryLost(fixture.fleet.getLast()).circumstances().storm())
+    assertThat(snapshotFactory.ifPrimaryLost(fixture.fleet.getLast()).circumstances().massFailure())
         .isEqualTo(
             new MassFailure(
                 3, 6, Duration.ZERO, "across several regions (region-0, region-1, region-5)"));
@@ -59,7 +59,7 @@ class PredictedMassFailureTest {
 
   private SnapshotFactory createSnapshotFactory() {
     EventEmitter emitter = new EventEmitter(fixture.events::add, () -> new UUID(2, 2), fixture);
-    Actor instanceActor = Actor.observer("here");
+    Actor instanceActor = Actor.instance("here");
     FailoverCircuitBreaker breaker =
         new FailoverCircuitBreaker(
             massFailures, List::of, fixture.repository, emitter, instanceActor, fixture);

@@ -39,23 +39,23 @@ class RegionLossPredictionTest {
   @ParameterizedTest
   @CsvSource({"here, other", "other, here"})
   void instanceInTheRegionNeitherVotesNorIsAwaited(String inside, String outside) {
-    snapshots.observers(
+    snapshots.instances(
         List.of(new KnownInstance(inside, LOST, false), new KnownInstance(outside, "b", false)));
 
-    assertThat(predict().votes()).extracting(InstanceVote::observer).containsExactly(outside);
+    assertThat(predict().votes()).extracting(InstanceVote::instance).containsExactly(outside);
     assertThat(predict().outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
   }
 
   @Test
   void onlyInstanceIsLostWithItsRegion() {
-    snapshots.observers(List.of(new KnownInstance("here", LOST, false)));
+    snapshots.instances(List.of(new KnownInstance("here", LOST, false)));
 
     assertThat(predict().reason()).contains("0 of 1 required instances");
   }
 
   @Test
   void stoppedInstanceElsewhereIsStillRequired() {
-    snapshots.observers(
+    snapshots.instances(
         List.of(new KnownInstance("here", "b", false), new KnownInstance("other", "c", true)));
 
     assertThat(predict().reason()).contains("1 of 2 required instances");
@@ -91,7 +91,7 @@ class RegionLossPredictionTest {
     var group =
         new GroupStatus(Instant.EPOCH, dispensable, "", List.of(), 1, 15, members, available);
     snapshots.locateControlDatabase(null, () -> Optional.of(group));
-    snapshots.observers(
+    snapshots.instances(
         List.of(new KnownInstance("here", "b", false), new KnownInstance("other", "c", false)));
 
     assertThat(predict().outcome()).isEqualTo(expected);

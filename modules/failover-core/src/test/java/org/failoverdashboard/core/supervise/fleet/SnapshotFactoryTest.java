@@ -48,7 +48,7 @@ class SnapshotFactoryTest {
   @Test
   void predictionCountsTheVotesOfRunningInstances() {
     fixture.testCluster = TestCluster.healthy().observersRequired(2);
-    snapshotFactory.observers(
+    snapshotFactory.instances(
         List.of(
             new SnapshotFactory.KnownInstance("here", "a", false),
             new SnapshotFactory.KnownInstance("running", "b", false),
@@ -93,7 +93,7 @@ class SnapshotFactoryTest {
     populateFleet(kind, 3, 6);
 
     assertThat(requireNonNull(massFailureFor(kind)).failing()).isEqualTo(3);
-    assertThat(requireNonNull(massFailureFor(kind)).watched()).isEqualTo(6);
+    assertThat(requireNonNull(massFailureFor(kind)).monitored()).isEqualTo(6);
   }
 
   @ParameterizedTest
@@ -121,7 +121,7 @@ class SnapshotFactoryTest {
     populateFleet(Kind.PRIMARY_DEAD, 200, 200);
 
     for (int decision = 0; decision < 200; decision++) {
-      assertThat(snapshotFactory.cachedSnapshot(fixture.observed()).circumstances().storm())
+      assertThat(snapshotFactory.cachedSnapshot(fixture.observed()).circumstances().massFailure())
           .isNotNull();
     }
     fixture.advance(Duration.ofMillis(49));
@@ -148,7 +148,7 @@ class SnapshotFactoryTest {
             List::of,
             fixture.repository,
             releasingEmitter,
-            Actor.observer("here"),
+            Actor.instance("here"),
             fixture);
     SnapshotFactory racingFactory =
         new SnapshotFactory(
@@ -156,7 +156,8 @@ class SnapshotFactoryTest {
     fixture.testCluster = TestCluster.deadPrimary();
     populateFleet(Kind.PRIMARY_DEAD, 3, 6);
 
-    assertThat(racingFactory.localSnapshot(fixture.observed()).circumstances().storm()).isNotNull();
+    assertThat(racingFactory.localSnapshot(fixture.observed()).circumstances().massFailure())
+        .isNotNull();
     assertThat(massFailures.isTripped()).isFalse();
   }
 
@@ -168,19 +169,19 @@ class SnapshotFactoryTest {
             fixture, fixture, fixture.repository, fixture.repository, breaker, fixture);
     fixture.testCluster = TestCluster.deadPrimary();
     populateFleet(Kind.PRIMARY_DEAD, 60, 60);
-    assertThat(largeFleetFactory.cachedSnapshot(fixture.observed()).circumstances().storm())
+    assertThat(largeFleetFactory.cachedSnapshot(fixture.observed()).circumstances().massFailure())
         .isNotNull();
 
     breaker.reset();
 
-    assertThat(largeFleetFactory.cachedSnapshot(fixture.observed()).circumstances().storm())
+    assertThat(largeFleetFactory.cachedSnapshot(fixture.observed()).circumstances().massFailure())
         .isNull();
   }
 
   @Test
   void excludedVoterCountsAgainWhenItsRegionResponds() {
     fixture.testCluster = TestCluster.deadPrimary();
-    snapshotFactory.observers(
+    snapshotFactory.instances(
         List.of(
             new SnapshotFactory.KnownInstance("here", "us", false),
             new SnapshotFactory.KnownInstance("there", "region-alpha", true)));
@@ -222,17 +223,17 @@ class SnapshotFactoryTest {
         new SnapshotFactory.KnownInstance("there", "region-alpha", true);
     fixture.testCluster = TestCluster.deadPrimary();
 
-    snapshotFactory.observers(List.of(localInstance, lostInstance));
+    snapshotFactory.instances(List.of(localInstance, lostInstance));
     assertThat(decisionContext().requiredVotes(2)).isEqualTo(1);
 
-    snapshotFactory.observers(
+    snapshotFactory.instances(
         List.of(localInstance, new SnapshotFactory.KnownInstance("there", "us", true)));
     assertThat(decisionContext().requiredVotes(2)).as("it stood elsewhere").isEqualTo(2);
 
     fixture.fleet.add(fixture.observed());
     fixture.fleet.addAll(
         new TestFleet().addClusters(1, "eu", "ap").loseRegions("eu").observedClusters());
-    snapshotFactory.observers(
+    snapshotFactory.instances(
         List.of(localInstance, new SnapshotFactory.KnownInstance("there", "eu", true)));
     assertThat(decisionContext().requiredVotes(2)).as("who is cut off sees two dark").isEqualTo(2);
     fixture.regions =
@@ -241,12 +242,12 @@ class SnapshotFactoryTest {
             new Region("eu", "", 0, 0, "atlantic", List.of(), 1),
             new Region("ap", "", 0, 0, "atlantic", List.of(), 1));
     assertThat(decisionContext().requiredVotes(2)).as("they may fail together").isEqualTo(1);
-    snapshotFactory.observers(
+    snapshotFactory.instances(
         List.of(localInstance, new SnapshotFactory.KnownInstance("there", "ap", true)));
     assertThat(decisionContext().requiredVotes(2)).as("that one answers").isEqualTo(2);
     fixture.fleet.clear();
 
-    snapshotFactory.observers(List.of(localInstance, lostInstance));
+    snapshotFactory.instances(List.of(localInstance, lostInstance));
     fixture.testCluster = TestCluster.deadPrimary().region("beta", "region-alpha");
     assertThat(decisionContext().requiredVotes(2)).as("a server there answers").isEqualTo(2);
   }
@@ -254,21 +255,21 @@ class SnapshotFactoryTest {
   @Test
   void countsAllLiveVotersInOtherRegions() {
     fixture.testCluster = TestCluster.deadPrimary().observersRequired(3);
-    assertThat(snapshotFactory.observersRequired(fixture.observed())).isEqualTo(3);
+    assertThat(snapshotFactory.requiredVotes(fixture.observed())).isEqualTo(3);
 
-    snapshotFactory.observers(
+    snapshotFactory.instances(
         List.of(
             new SnapshotFactory.KnownInstance("here", "us", false),
             new SnapshotFactory.KnownInstance("yonder", "ap", false),
             new SnapshotFactory.KnownInstance("there", "region-alpha", true)));
 
-    assertThat(snapshotFactory.observersRequired(fixture.observed())).isEqualTo(2);
+    assertThat(snapshotFactory.requiredVotes(fixture.observed())).isEqualTo(2);
   }
 
   @Test
   void neverExcludesAVoterWithoutARegion() {
     fixture.testCluster = TestCluster.deadPrimary();
-    snapshotFactory.observers(
+    snapshotFactory.instances(
         List.of(
             new SnapshotFactory.KnownInstance("here", "us", false),
             new SnapshotFactory.KnownInstance("there", null, true)));
@@ -287,7 +288,7 @@ class SnapshotFactoryTest {
     populateFleet(Kind.PRIMARY_DEAD, 30, 60);
     DecisionSnapshot cachedSnapshot = snapshotFactory.cachedSnapshot(fixture.observed());
 
-    assertThat(cachedSnapshot.circumstances().storm()).isNull();
+    assertThat(cachedSnapshot.circumstances().massFailure()).isNull();
     assertThat(snapshotFactory.isStillValid(cachedSnapshot)).isFalse();
   }
 
@@ -304,7 +305,7 @@ class SnapshotFactoryTest {
   @ParameterizedTest(name = "the other is silent: {0}")
   @ValueSource(booleans = {true, false})
   void instanceIsAloneWhenNoOtherInstanceResponds(boolean silent) {
-    snapshotFactory.observers(
+    snapshotFactory.instances(
         List.of(
             new SnapshotFactory.KnownInstance("here", "us", false),
             new SnapshotFactory.KnownInstance("there", "eu", silent)));
@@ -324,7 +325,7 @@ class SnapshotFactoryTest {
     return snapshotFactory
         .localSnapshot(new ClusterObserved(fixture.testCluster.observations(), diagnosis))
         .circumstances()
-        .storm();
+        .massFailure();
   }
 
   private void populateFleet(Kind kind, int failingCount, int fleetSize) {

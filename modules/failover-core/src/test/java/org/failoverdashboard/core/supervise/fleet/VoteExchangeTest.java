@@ -126,7 +126,7 @@ class VoteExchangeTest {
     return voteExchange.votesFor(new ClusterObserved(cluster.observations(), diagnosis), false);
   }
 
-  /** Another observer, "there", to whom everything is well; and a clock. */
+  /** Fakes a clock and another instance, "there", which sees no failure. */
   private static final class Room implements Voters, ControlDatabase, Time {
     final List<Kind> castVotes = new ArrayList<>();
     final List<String> unavailableReasons = new ArrayList<>();

@@ -44,7 +44,7 @@ class OneIncidentPerOutageTest {
         () ->
             supervisor.resume(
                 new FailoverClaim(
-                    firstId, template.incident(), 8, template.electorate(), template.token()));
+                    firstId, template.incident(), 8, template.topology(), template.token()));
     supervisor.evaluate();
     fixture.testCluster = TestCluster.healthy();
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests a new incident that has emitted no event yet. */
 class OpenIncidentTest {
   private static final UUID ID = new UUID(0, 8);
-  private static final Actor INSTANCE_ACTOR = Actor.observer("here");
+  private static final Actor INSTANCE_ACTOR = Actor.instance("here");
 
   private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.deadPrimary());
   private final OpenIncident open =

@@ -33,7 +33,7 @@ class SupervisorIncidentEventsTest {
     DomainEvent suspectedEvent = fixture.singleEvent("incident.suspected");
     assertThat(suspectedEvent.at())
         .isBetween(Instant.EPOCH.minusMillis(60_010), Instant.EPOCH.minusMillis(60_009));
-    assertThat(suspectedEvent.actor()).isEqualTo(Actor.observer("here"));
+    assertThat(suspectedEvent.actor()).isEqualTo(Actor.instance("here"));
     assertThat(suspectedEvent.payload()).containsEntry("primary", "alpha").containsKey("evidence");
     assertThat(fixture.singleEvent("incident.promoted").payload())
         .containsEntry("node", "beta")
@@ -55,7 +55,7 @@ class SupervisorIncidentEventsTest {
     assertThat(fixture.events).extracting(DomainEvent::stream).containsOnly("cluster:orders");
   }
 
-  /** Their last rows may be missing, and nobody can count them. */
+  /** Their last rows may be lost, and the loss cannot be measured. */
   @Test
   void eventsNameAsynchronousRolesAndOmitZeroLoss() throws InterruptedException {
     SupervisorFixture exemptFixture =
@@ -470,7 +470,9 @@ class SupervisorIncidentEventsTest {
     assertThat(blockedEvent.incident()).isNotEqualTo(first.incident());
   }
 
-  /** Whoever waited for the end of the cool-down would wait in vain. */
+  /**
+   * Otherwise a user would wait for the end of the cool-down, which would not unblock the failover.
+   */
   @Test
   void reportsAPermanentBlockerDuringTheCoolDown() throws InterruptedException {
     ClusterSupervisor supervisor = fixture.evaluatedSupervisor();
@@ -485,7 +487,7 @@ class SupervisorIncidentEventsTest {
     assertThat(blockedEvent.reason()).doesNotContain("the last failover");
   }
 
-  @SuppressWarnings("unchecked") // what is told is made of maps with names
+  @SuppressWarnings("unchecked") // event payloads are maps with string keys
   private static Map<String, Object> asMap(Object value) {
     return (Map<String, Object>) value;
   }

@@ -49,7 +49,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
     assertThat(fixture.repository.openIncidents).isEmpty();
   }
 
-  /** Whoever recorded the step died before Patroni was told. */
+  /** The leader that recorded the step crashed before it sent the request to Patroni. */
   @ParameterizedTest
   @EnumSource(Step.class)
   void nextLeaderResumesAtTheRecordedStep(Step recordedStep) throws InterruptedException {
@@ -73,7 +73,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
     assertThat(fixture.repository.openIncidents).isEmpty();
   }
 
-  /** Every observer was away over the weekend, and nobody expects it any more. */
+  /** All instances were down for a long time, so users no longer expect the switchover. */
   @ParameterizedTest
   @EnumSource(
       value = Step.class,
@@ -87,7 +87,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
     assertThat(patches).containsExactly(RESTORE_MAIN_PATCH, RESTORE_CONFIG_PATCH);
   }
 
-  /** Somebody made it the main cluster again meanwhile. */
+  /** An operator has made it the main cluster again in the meantime. */
   @Test
   void doesNotPromoteStandbyClusterWhilePrimaryExists() throws InterruptedException {
     execute(Step.PROMOTED);
@@ -99,7 +99,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
     assertThat(fixture.repository.openIncidents).as("an operator must resolve it").hasSize(1);
   }
 
-  /** The region was away with the main cluster, and people helped themselves. */
+  /** The main cluster's region was unavailable, and an operator promoted the standby cluster. */
   @ParameterizedTest
   @EnumSource(
       value = Step.class,
@@ -114,7 +114,10 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
     assertThat(fixture.eventTypes()).contains("incident.blocked");
   }
 
-  /** A paused Patroni promotes nobody, and after that record there is no way back. */
+  /**
+   * A paused Patroni promotes no node, and the switchover cannot be rolled back once that step is
+   * recorded.
+   */
   @Test
   void doesNotPromoteStandbyClusterWhilePatroniIsPaused() throws InterruptedException {
     paused = true;
@@ -135,7 +138,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
     assertThat(fixture.repository.openIncidents).as("the next leader ends the incident").hasSize(1);
   }
 
-  /** This observer stood still between the record and the request. */
+  /** This instance was suspended between recording the intent and sending the request. */
   @Test
   void recordsStepIntentAgainWhenStale() throws InterruptedException {
     Map<Integer, Runnable> oneTimeActions =

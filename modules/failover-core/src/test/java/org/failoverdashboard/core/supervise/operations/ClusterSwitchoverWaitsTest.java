@@ -33,7 +33,9 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
         .containsEntry("outage_ms", 0.0);
   }
 
-  /** Nobody may have written for an hour. History goes by the times of the events then. */
+  /**
+   * The outage may have lasted an hour. The history then derives its duration from the event times.
+   */
   @Test
   void omitsOutageDurationWhenResumingRollback() throws InterruptedException {
     execute(ClusterSwitchover.Step.BACK);
@@ -73,7 +75,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
         .doesNotContain("withdraw");
   }
 
-  /** Nobody follows by that slot any more, and it would keep all WAL. */
+  /** No standby uses that slot any more, and it would retain all WAL. */
   @Test
   void releasesReplicationSlotOncePatroniResponds() throws InterruptedException {
     patchActions.put(PROMOTE_PATCH, () -> mainUnresponsive = true);

@@ -78,7 +78,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
     return fixture.supervisor(fixture.supervisorContext(parallelExecutor, time, this));
   }
 
-  /** Its region was lost, and people promoted the standby cluster meanwhile. */
+  /** Its region was lost, and an operator promoted the standby cluster in the meantime. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void unpublishesPrimaryThatFollowsAnotherCluster(boolean writable) throws InterruptedException {
@@ -172,7 +172,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
     assertThat(time.elapsed()).as("nothing is to come of it").isZero();
   }
 
-  /** Patroni promoted somebody else by itself, and refused what was ordered. */
+  /** Patroni promoted another node by itself and refused the request. */
   @Test
   void refusedOperationStaysRefusedEvenIfLeaderChanges() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary();
@@ -198,7 +198,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
         .doesNotContain("incident.writable");
   }
 
-  /** This observer stood still between the record and the request. */
+  /** This instance was suspended between recording the intent and sending the request. */
   @Test
   void sendsNoRequestWhenRecordedIntentIsStale() throws InterruptedException {
     fixture.repository.afterRecord = () -> fixture.advance(StepTimeouts.DEFAULT.intent());
@@ -224,7 +224,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
     assertThat(fixture.events.getLast().reason()).contains("no such host");
   }
 
-  /** Whoever asks was ended before it could say anything. */
+  /** The task that sends the request ends without a result. */
   @Test
   void operationTimesOutWithoutPatroniResponse() throws InterruptedException {
     parallelExecutor =
@@ -419,7 +419,9 @@ class ForwardedOperationRunnerTest implements ManagerClient {
         .containsEntry("missing", List.of("alpha"));
   }
 
-  /** The incident could not be recorded at first, and somebody has to end it. */
+  /**
+   * The first attempt to record the incident failed. The incident must stay open for an operator.
+   */
   @Test
   void incidentStaysOpenWithoutAWritableNode() throws InterruptedException {
     fixture.repository.failingCalls.add("opened");

@@ -180,7 +180,7 @@ class OperationRunnerTest {
     assertThat(fixture.repository.log).contains("claim", "completed");
   }
 
-  /** Scenario 10: the leader went away in the middle of a switchover. */
+  /** Scenario 10. The leader stopped in the middle of a switchover. */
   @Test
   void rollsBackAnInterruptedSwitchover() throws InterruptedException {
     fixture.servers.downNodes.clear();
@@ -220,7 +220,9 @@ class OperationRunnerTest {
     assertThat(fixture.events.getFirst().actor()).isEqualTo(Actor.user("admin"));
   }
 
-  /** Another one was promoted by hand meanwhile, and is silent: only a person knows who counts. */
+  /**
+   * Another node was promoted manually and is now unavailable. Only a user can choose the primary.
+   */
   @Test
   void adoptionRestoresWritesOnAQuiescedNode() throws InterruptedException {
     fixture.servers.downNodes.clear();
@@ -252,7 +254,8 @@ class OperationRunnerTest {
   }
 
   /**
-   * First nobody can tell any more who holds a commit, then none waits: each is seen before more.
+   * The wildcard first voids the proof of which standby holds a commit. Commits stop waiting only
+   * after that change is observed.
    */
   @Test
   void allowingCommitsWithoutStandbyFirstSetsWildcardStandbyNames() throws InterruptedException {
@@ -288,7 +291,7 @@ class OperationRunnerTest {
     assertThat(fixture.eventTypes()).containsExactly("cluster.commit_alone_started");
   }
 
-  /** A person has to set it again, and nobody can read it any more. */
+  /** A user has to restore the setting later, and the server no longer has its original value. */
   @Test
   void allowingCommitsWithoutStandbyRecordsOriginalSettingDespiteRetry()
       throws InterruptedException {

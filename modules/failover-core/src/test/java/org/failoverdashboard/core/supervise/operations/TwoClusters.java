@@ -61,10 +61,10 @@ abstract class TwoClusters implements ManagerClient {
   private boolean mainDemoted;
   final ScriptedClock time = new ScriptedClock(fixture);
 
-  /** What is otherwise than usual once Patroni was told that. */
+  /** Actions that run when Patroni receives the given patch. */
   final Map<String, Runnable> patchActions = new HashMap<>();
 
-  /** What it does not take, and after how long it was told that each time. */
+  /** The patches that Patroni rejects, each with the elapsed time of every attempt. */
   final Map<String, List<Duration>> rejectedPatches = new HashMap<>();
 
   private final NodeId alpha = fixture.testCluster.node("alpha").id();
@@ -111,7 +111,7 @@ abstract class TwoClusters implements ManagerClient {
         : Map.of("slots", Map.of("away", Map.of("type", "physical")));
   }
 
-  /** As Patroni does what it is told, at once. */
+  /** Applies the patch and simulates its effect in Patroni immediately. */
   @Override
   public ManagerResponse patchConfig(
       Cluster cluster, @Nullable Node first, Map<String, Object> config) {

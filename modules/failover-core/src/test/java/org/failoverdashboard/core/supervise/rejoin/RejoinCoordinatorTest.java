@@ -68,7 +68,7 @@ class RejoinCoordinatorTest {
     assertThat(event.type()).isEqualTo("node.rejoin_started");
     assertThat(event.stream()).isEqualTo("cluster:orders");
     assertThat(event.incident()).isEqualTo(INCIDENT_ID);
-    assertThat(event.actor()).isEqualTo(Actor.observer("here"));
+    assertThat(event.actor()).isEqualTo(Actor.instance("here"));
     assertThat(event.payload()).containsEntry("node", "alpha");
   }
 
@@ -141,7 +141,10 @@ class RejoinCoordinatorTest {
     assertThat(startedRejoins).hasSize(1);
   }
 
-  /** Its password was changed, and this observer was started since: it never saw alpha write. */
+  /**
+   * Alpha's password was changed before this instance started, so the instance never saw it accept
+   * writes.
+   */
   @Test
   void formerPrimaryRejectingConnectionsCountsAsUnfenced() throws FailoverLogException {
     fixture.testCluster = failedOver().fails("alpha", FailureKind.AUTHENTICATION);
@@ -377,7 +380,7 @@ class RejoinCoordinatorTest {
     assertThat(startedRejoins).hasSize(2);
   }
 
-  /** Nobody leads it to another one by SQL before it is consistent. */
+  /** A standby cannot be repointed over SQL before it reaches a consistent state. */
   @Test
   void retriesRejoinWhenPrimaryChanges() throws FailoverLogException {
     addRejoinCandidate(false);
@@ -414,7 +417,7 @@ class RejoinCoordinatorTest {
     assertThat(snapshotFactory.rejoining()).containsExactly(fixture.testCluster.node("alpha").id());
   }
 
-  /** Its crash recovery ends with writes that nobody needs. */
+  /** Its crash recovery would only end in an unwanted second primary. */
   @Test
   void doesNotWaitForAFormerPrimaryThatRestartsItself() throws FailoverLogException {
     addRejoinCandidate(false);
@@ -425,7 +428,7 @@ class RejoinCoordinatorTest {
     assertThat(startedRejoins).hasSize(1);
   }
 
-  /** Somebody promoted beta by hand, or named it, and the rows of alpha are on alpha alone. */
+  /** Beta was promoted manually or adopted, so alpha may hold the only copy of some rows. */
   @Test
   void nodeFencedWithoutFailoverRequiresManualRejoin() throws FailoverLogException {
     addCandidateOfTerm(null, null, fixture.testCluster.cluster().term());
@@ -523,7 +526,10 @@ class RejoinCoordinatorTest {
     assertThat(startedRejoins).isEmpty();
   }
 
-  /** Its failover's incident ended with the old primary: it is told by itself. */
+  /**
+   * The failover's incident ends with the former primary's rejoin, so this node's rejoin has its
+   * own event.
+   */
   @Test
   void rejoinsNodeThatFailedAfterItsPromotion() throws FailoverLogException {
     addRejoinCandidate(false);
@@ -614,7 +620,7 @@ class RejoinCoordinatorTest {
     assertThat(startedRejoins).hasSize(2);
   }
 
-  /** The old primary came back first, and fed it what the new one never had. */
+  /** The former primary returned first and sent the standby WAL that the new primary never had. */
   @Test
   void rebuildsADivergedStandby() throws FailoverLogException {
     fixture.testCluster = divergedCluster();
@@ -672,7 +678,7 @@ class RejoinCoordinatorTest {
             "gamma must be rebuilt as a standby of beta on host gamma", "its history diverges");
   }
 
-  /** Another observer's failover may have cut it; the others have their turn all the same. */
+  /** Another instance's failover may have detached the standby. The other rejoins still proceed. */
   @Test
   void skipsStandbyRebuildWhenClusterChanged() throws FailoverLogException {
     fixture.testCluster = divergedCluster();

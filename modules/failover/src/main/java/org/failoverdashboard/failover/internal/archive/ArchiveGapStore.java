@@ -86,7 +86,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
     this.dataSource = dataSource;
     this.events = events;
     this.emitter = emitter;
-    this.instanceActor = Actor.observer(instance);
+    this.instanceActor = Actor.instance(instance);
     this.time = time;
   }
 

@@ -42,7 +42,7 @@ final class RouteConfirmations {
     nextExchangeNanos = context.deadlineAfter(MIN_INTERVAL.multipliedBy(2));
   }
 
-  /** Tells the instances that have asked that this one reaches the primary. */
+  /** Confirms to the requesting instances that this instance reaches the primary. */
   void confirm(NodeId primary) {
     latest = Optional.empty();
     start(() -> context.store().confirm(cluster, primary, context.monitoring().instanceName()));

@@ -111,7 +111,7 @@ public record RoutingContext(
             emitter.write(
                 cluster.name(),
                 "cluster.clients_routed",
-                Actor.observer(monitoring.instanceName()),
+                Actor.instance(monitoring.instanceName()),
                 null,
                 message,
                 Map.of("subject", subject)));

@@ -168,7 +168,7 @@ public record EmergencyFailoverService(
             view.cluster().equals(cluster.id())
                 && view.age().compareTo(MIN_OUTAGE) < 0
                 && view.diagnosis().primaryResponds())
-        .map(view -> "instance %s reports: %s".formatted(view.observer(), view.evidence()))
+        .map(view -> "instance %s reports: %s".formatted(view.instance(), view.evidence()))
         .findFirst();
   }
 
@@ -243,7 +243,7 @@ public record EmergencyFailoverService(
         readiness.recent(new ClusterObserved(snapshot.observations(), snapshot.diagnosis()));
     if (!ownership.known()) {
       readiness.invalidate(cluster);
-      if (checks.watchedOnly()
+      if (checks.monitorOnly()
           && !managers.manages(cluster)
           && checks.findings().stream()
               .map(Finding::check)
@@ -264,7 +264,7 @@ public record EmergencyFailoverService(
       @Nullable EmergencyRecord last)
       throws InterruptedException, IOException {
     PreFailoverTopology topology = plan.topology();
-    ManualFailoverRequest order = Objects.requireNonNull(topology.order());
+    ManualFailoverRequest failoverRequest = Objects.requireNonNull(topology.request());
     EmergencyRecord unfinished = last == null || last.isPublished() ? null : last;
     long term =
         unfinished != null
@@ -278,7 +278,7 @@ public record EmergencyFailoverService(
             snapshot.cluster().id(),
             term,
             context.time().now(),
-            order,
+            failoverRequest,
             new EmergencyRecord.FormerPrimary(
                 topology.oldPrimary(),
                 topology.database(),
@@ -300,7 +300,7 @@ public record EmergencyFailoverService(
                 .formatted(decision.reason(), new TreeSet<>(request.overrides()))),
         snapshot.diagnosis().evidence());
     return new EmergencyAttempt(context, entry, topology, incident)
-        .run(order, request.overrides().contains(EmergencyRules.COMMIT_ALONE));
+        .run(failoverRequest, request.overrides().contains(EmergencyRules.COMMIT_ALONE));
   }
 
   private OpenIncident incident(
@@ -312,7 +312,7 @@ public record EmergencyFailoverService(
             former.name(),
             former.region(),
             startNanos,
-            Actor.observer(context.monitoring().instanceName()),
+            Actor.instance(context.monitoring().instanceName()),
             context.emitter())
         .withLeadership(() -> false);
   }

@@ -79,7 +79,7 @@ final class EmergencyLog implements FailoverLog {
       throws FailoverLogException {
     NodeId candidate = Objects.requireNonNull(steps.get(FailoverStep.PROMOTE)).getFirst().id();
     if (entry.steps().candidate() == null) {
-      rejectOtherPromotion(claim.electorate().cluster(), candidate);
+      rejectOtherPromotion(claim.topology().cluster(), candidate);
       loss = assessment.loss();
       save(
           entry.with(

@@ -87,11 +87,11 @@ record EmergencyStore(
       @Nullable UUID primary,
       String primaryName,
       boolean unfinished,
-      boolean ledElsewhere,
+      boolean managedExternally,
       boolean recorded) {
     /** The term is lower than expected if a recovery has lost the latest commits. */
     boolean predates(EmergencyRecord entry) {
-      return !ledElsewhere
+      return !managedExternally
           && (term < entry.term() - 1
               || (entry.former().node().value().equals(primary)
                   && (term < entry.term() || unfinished)));

@@ -69,8 +69,8 @@ public final class ConfiguredHooks implements HookRunner {
   public Optional<String> run(
       Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier shouldContinue)
       throws InterruptedException {
-    String cluster = claim.electorate().cluster().name();
-    Actor instance = Actor.observer(monitoring.instanceName());
+    String cluster = claim.topology().cluster().name();
+    Actor instance = Actor.instance(monitoring.instanceName());
     List<String> arguments = settings.arguments(hook, cluster, values);
     // The arguments are not recorded, because they may contain credentials.
     Map<String, Object> startPayload =

@@ -62,7 +62,7 @@ public final class InstanceHeartbeat implements InstanceRegistry {
       from observer instance order by instance.name, instance.started_at
       """;
 
-  private record Reading(List<RunningInstance> observers, long atNanos) {}
+  private record Reading(List<RunningInstance> instances, long atNanos) {}
 
   private final DataSource dataSource;
   private final UUID runId;
@@ -90,7 +90,7 @@ public final class InstanceHeartbeat implements InstanceRegistry {
     Reading reading = lastReading;
     Duration readingAge = Duration.ofNanos(time.nanoTime() - reading.atNanos());
     boolean readingFresh = readingAge.compareTo(LeaderLease.TTL) < 0;
-    return reading.observers().stream()
+    return reading.instances().stream()
         .map(it ->
             new RunningInstance(
                 it.name(),

@@ -134,7 +134,7 @@ public final class JdbcVoteStore implements Voters {
   }
 
   /** Returns all registered instances, including unresponsive ones. */
-  public List<SnapshotFactory.KnownInstance> observers() throws SQLException {
+  public List<SnapshotFactory.KnownInstance> instances() throws SQLException {
     return Sql.list(
         database,
         INSTANCES_SQL,

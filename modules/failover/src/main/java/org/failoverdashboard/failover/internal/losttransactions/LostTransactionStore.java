@@ -96,7 +96,7 @@ public final class LostTransactionStore implements LostTransactionService {
     this.cipher = cipher;
     this.audited = audited;
     this.emitter = emitter;
-    this.instanceActor = Actor.observer(instance);
+    this.instanceActor = Actor.instance(instance);
   }
 
   /**

@@ -53,7 +53,7 @@ final class JobPlanner {
       JobContext context, JobKind kind, ClusterObservations observations) {
     Cluster cluster = observations.cluster();
     if (context.inventory().hasPatroni(cluster.id())
-        || context.readiness().cached(cluster.id()).watchedOnly()) {
+        || context.readiness().cached(cluster.id()).monitorOnly()) {
       return Optional.of(
           "The cluster is only monitored. Use its own manager, for example patronictl restart or reinit.");
     }

@@ -312,7 +312,7 @@ final class JobRun {
             type,
             job.id(),
             job.kind(),
-            Actor.observer(context.monitoring().instanceName()),
+            Actor.instance(context.monitoring().instanceName()),
             reason));
   }
 

@@ -91,7 +91,7 @@ public final class AutomaticEvacuation {
         moves.read(RegionMoveStore.BY_DEGRADATION_CLAUSE, recorded.id()).stream()
             .findFirst()
             .orElse(null);
-    if (move != null && move.move().held()) {
+    if (move != null && move.move().paused()) {
       return move.move().endedAt() == null
           ? " The automatic evacuation is paused."
           : " The automatic evacuation was stopped.";

@@ -307,17 +307,17 @@ public record DefaultRegionMoveService(
     return failback.move().kind() == Kind.RETURN
         && failback.rows().stream()
             .filter(row -> row.home().cluster().equals(home.cluster()))
-            .anyMatch(
-                row -> isFailingBack(failback.move(), row.member(), evacuation.move().orderedAt()))
+            .anyMatch(row ->
+                isFailingBack(failback.move(), row.member(), evacuation.move().requestedAt()))
         && allMoves.stream()
             .filter(it -> !it.isAutomatic())
             .map(Stored::move)
             .filter(move -> move.kind() == Kind.EVACUATE)
             .filter(move -> !Collections.disjoint(move.regions(), failback.move().regions()))
-            .map(RegionMove::orderedAt)
-            .filter(failback.move().orderedAt()::isAfter)
+            .map(RegionMove::requestedAt)
+            .filter(failback.move().requestedAt()::isAfter)
             .max(Comparator.naturalOrder())
-            .filter(evacuation.move().orderedAt()::isAfter)
+            .filter(evacuation.move().requestedAt()::isAfter)
             .isPresent();
   }
 
@@ -370,7 +370,7 @@ public record DefaultRegionMoveService(
     Submission.of(() ->
         beginMove(
             request,
-            new IdempotentRequest(move.orderedBy(), null, ""),
+            new IdempotentRequest(move.requestedBy(), null, ""),
             drill.responsible(),
             move.id()));
   }
@@ -441,7 +441,7 @@ public record DefaultRegionMoveService(
     if (move.move().endedAt() != null) {
       throw moveEndedError(id);
     }
-    if (!move.move().held()) {
+    if (!move.move().paused()) {
       throw new InventoryConflictException("", "Move " + id + " is running. Pause it first.");
     }
     DomainEvent event = changeEvent(id, actor, "ended: the remaining clusters were not moved");

@@ -117,7 +117,7 @@ public record RegionMoveExecutor(
     if (store.isObsolete(move)) {
       return move.count(State.MOVING) > 0;
     }
-    if (move.move().held()) {
+    if (move.move().paused()) {
       return true;
     }
     // A waiting cluster must not block the retries of others.
@@ -295,7 +295,7 @@ public record RegionMoveExecutor(
     return operationService.submitFor(
         new OperationParent(OperationParent.Type.MOVE, stored.move().id(), row.attempt()),
         request,
-        stored.move().orderedBy(),
+        stored.move().requestedBy(),
         stored.responsible());
   }
 }

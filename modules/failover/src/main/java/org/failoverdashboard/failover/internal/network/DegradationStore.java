@@ -134,7 +134,7 @@ public record DegradationStore(
         DomainEvent.regionStream(location.regions().getFirst()),
         OpenIncident.type(phase),
         time.now(),
-        Actor.observer(monitoring.instanceName()),
+        Actor.instance(monitoring.instanceName()),
         incident,
         reason,
         payload);

@@ -72,9 +72,9 @@ public record DefaultApprovalService(
             operation.cluster(),
             operation.kind(),
             operation.target(),
-            operation.lifts(),
+            operation.overrides(),
             operation.reason());
-    return operationService.dryRun(request, operation.orderedBy());
+    return operationService.dryRun(request, operation.requestedBy());
   }
 
   @Override

@@ -33,7 +33,10 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.ServerIdentity;
 
-/** Tells inventory edits what runs on a cluster, and keeps operations from starting during one. */
+/**
+ * Reports a cluster's running work to inventory edits, and keeps operations from starting during an
+ * edit.
+ */
 @SingletonBean
 public record DefaultClusterActivity(
     MonitoringService monitoring,

@@ -124,7 +124,7 @@ public record DefaultOperationService(
       return validator.validate(request, cluster);
     }
     Request requestWithoutTarget =
-        new Request(request.cluster(), request.kind(), null, request.lifts(), request.reason());
+        new Request(request.cluster(), request.kind(), null, request.overrides(), request.reason());
     return new Checked(
         Optional.empty(), successor, validator.validate(requestWithoutTarget, cluster).reason());
   }
@@ -189,7 +189,7 @@ public record DefaultOperationService(
                 "operation", id.toString(),
                 "kind", request.kind().name(),
                 "target", request.target() == null ? "" : request.target(),
-                "lifts", request.lifts()));
+                "lifts", request.overrides()));
     if (risk == null) {
       return List.of(requestedEvent);
     }
@@ -209,7 +209,7 @@ public record DefaultOperationService(
             request.kind().name(),
             request.cluster(),
             String.valueOf(request.target()),
-            request.lifts().stream().sorted().toList().toString(),
+            request.overrides().stream().sorted().toList().toString(),
             String.valueOf(request.reason()));
     return HexFormat.of().formatHex(Sha256.of(digestParts.toString()));
   }

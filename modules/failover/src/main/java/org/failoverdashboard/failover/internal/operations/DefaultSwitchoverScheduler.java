@@ -150,7 +150,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
         && existingCluster.node(request.target()).isEmpty()) {
       throw new InvalidInputException(List.of(OperationService.unknownTarget(existingCluster)));
     }
-    Decision decision = operations.dryRun(request.order(), actor);
+    Decision decision = operations.dryRun(request.toOperation(), actor);
     validateRequest(request);
     if (decision.outcome() != DecisionOutcome.SWITCH_OVER) {
       throw new InventoryConflictException(
@@ -272,10 +272,10 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
         .forEach(
             reopened -> refusals.put(reopened.getKey(), new Refusal(reopened.getValue(), now)));
     for (Stored rolledBackSwitchover : store.read(ScheduledSwitchoverStore.ROLLED_BACK_SQL)) {
-      cancelRolledBack(rolledBackSwitchover.appointment());
+      cancelRolledBack(rolledBackSwitchover.switchover());
     }
     List<Stored> pendingSwitchovers = store.read(ScheduledSwitchoverStore.PENDING_CLAUSE);
-    List<UUID> ids = pendingSwitchovers.stream().map(stored -> stored.appointment().id()).toList();
+    List<UUID> ids = pendingSwitchovers.stream().map(stored -> stored.switchover().id()).toList();
     unauthorizedSince.keySet().retainAll(ids);
     refusals.keySet().retainAll(ids);
     for (Stored stored : pendingSwitchovers) {
@@ -311,7 +311,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   }
 
   private void reconcileSwitchover(Stored stored, long now) {
-    ScheduledSwitchover scheduledSwitchover = stored.appointment();
+    ScheduledSwitchover scheduledSwitchover = stored.switchover();
     UUID operationId = submittedOperations.get(scheduledSwitchover.id());
     if (operationId != null && started.hasBegun(operationId)) {
       store.restoreSubmitted(scheduledSwitchover.id());
@@ -339,7 +339,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
           scheduleDecision.callOff(),
           scheduleDecision.callOff());
     }
-    if (scheduleDecision.order()) {
+    if (scheduleDecision.submit()) {
       submitSwitchover(stored);
     }
   }
@@ -347,7 +347,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   /** A recent refusal delays the retry, and is the reported reason when the window ends. */
   private @Nullable String obstacleOrRefusal(Stored stored, long now) {
     String obstacle = findObstacle(stored);
-    Refusal refusal = refusals.get(stored.appointment().id());
+    Refusal refusal = refusals.get(stored.switchover().id());
     return obstacle == null
             && refusal != null
             && (stored.window() == ScheduleDecision.Window.OVER
@@ -358,7 +358,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
 
   /** Returns why the requester may no longer switch over, or null. */
   private @Nullable String denialReason(ScheduledSwitchover scheduledSwitchover) {
-    Actor actor = scheduledSwitchover.orderedBy();
+    Actor actor = scheduledSwitchover.requestedBy();
     if (actor.equals(FAILBACK_ACTOR)) {
       return inventory
               .cluster(scheduledSwitchover.cluster())
@@ -379,7 +379,8 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
    * clusters when their time has come: that goes over the network.
    */
   private @Nullable String findObstacle(Stored stored) {
-    if (stored.appointment().orderedBy().equals(FAILBACK_ACTOR) && !mayFailBack(stored.cluster())) {
+    if (stored.switchover().requestedBy().equals(FAILBACK_ACTOR)
+        && !mayFailBack(stored.cluster())) {
       return "the network is degraded, or the primary left a degraded region within the last 24 hours";
     }
     if (managerClient.manages(stored.cluster())) {
@@ -395,7 +396,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
 
   /** Adds the current obstacle. */
   private ScheduledSwitchover withObstacle(Stored stored) {
-    ScheduledSwitchover scheduledSwitchover = stored.appointment();
+    ScheduledSwitchover scheduledSwitchover = stored.switchover();
     if (scheduledSwitchover.state() != ScheduledSwitchover.State.TO_COME) {
       return scheduledSwitchover;
     }
@@ -404,7 +405,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   }
 
   private void submitSwitchover(Stored stored) {
-    ScheduledSwitchover scheduled = stored.appointment();
+    ScheduledSwitchover scheduled = stored.switchover();
     UUID operationId =
         operations
             .submitFor(
@@ -416,7 +417,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
                     scheduled.target(),
                     stored.overrides(),
                     scheduled.reason()),
-                scheduled.orderedBy(),
+                scheduled.requestedBy(),
                 stored.responsible())
             .id();
     if (operationId != null) {

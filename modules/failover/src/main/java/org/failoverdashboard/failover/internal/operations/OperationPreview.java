@@ -69,7 +69,7 @@ public record OperationPreview(
               snapshot,
               request.kind(),
               target,
-              request.lifts(),
+              request.overrides(),
               () -> readiness(observed, request));
       case ADOPT -> AdoptionRules.decide(snapshot, Objects.requireNonNull(target));
       case COMMIT_ALONE ->
@@ -79,7 +79,7 @@ public record OperationPreview(
           ReadinessRules.predict(
               snapshot.withRequest(
                   new ManualFailoverRequest(
-                      actor, checked.reason(), target, Set.copyOf(request.lifts()))),
+                      actor, checked.reason(), target, Set.copyOf(request.overrides()))),
               readiness(observed, request));
     };
   }

@@ -130,7 +130,7 @@ public record OperationReader(AuditedDatabase database) {
     return Set.copyOf(database.list(sql, row -> new ClusterId(row.getObject(1, UUID.class))));
   }
 
-  /** Those that wait for a second person, the longest first. */
+  /** Returns the operations that await a second user's approval, oldest first. */
   List<Operation> awaitingApproval() {
     return queryOperations(
         SELECT_SQL + "where " + ApprovalStore.PENDING_CONDITION + " order by operation.id");

@@ -136,7 +136,7 @@ public record OperationStore(AuditedDatabase database) {
         entry.cluster().id().value(),
         entry.request().kind().name(),
         entry.checked().target().map(node -> node.id().value()).orElse(null),
-        entry.request().lifts().toArray(String[]::new),
+        entry.request().overrides().toArray(String[]::new),
         entry.checked().reason(),
         entry.sender().by().kind(),
         entry.sender().by().name(),

@@ -70,7 +70,7 @@ public record OperationValidator(Set<String> overridableGuards) {
           case SWITCHOVER, DRILL -> SwitchoverRules.OVERRIDABLE_GUARDS;
           case ADOPT, COMMIT_ALONE -> Set.of();
         };
-    validateOverrides(request.lifts(), allowedOverrides, violations);
+    validateOverrides(request.overrides(), allowedOverrides, violations);
   }
 
   /**

@@ -140,7 +140,7 @@ public record ScheduledSwitchoverStore(AuditedDatabase database) {
    * @param attempt how often it has been submitted
    */
   record Stored(
-      ScheduledSwitchover appointment,
+      ScheduledSwitchover switchover,
       ClusterId cluster,
       @Nullable NodeId target,
       Set<String> responsible,

@@ -120,8 +120,8 @@ final class AlterSystemCheck {
 
   private boolean isDue(ServerInspection server, Duration maxAge) {
     boolean privilegeGranted =
-        ReadinessQueries.isGranted(server.rights(), PrivilegeQueries.READ_SETTINGS_FILES)
-            && ReadinessQueries.isGranted(server.rights(), PrivilegeQueries.SET_SLOT_NAME);
+        ReadinessQueries.isGranted(server.privileges(), PrivilegeQueries.READ_SETTINGS_FILES)
+            && ReadinessQueries.isGranted(server.privileges(), PrivilegeQueries.SET_SLOT_NAME);
     Tried lastAttempt = lastAttempts.get(server.node().id());
     if (!privilegeGranted || lastAttempt == null) {
       return privilegeGranted;

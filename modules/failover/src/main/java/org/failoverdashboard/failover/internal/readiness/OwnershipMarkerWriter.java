@@ -117,7 +117,7 @@ public final class OwnershipMarkerWriter {
         || !tryWriteMarker(primary.get(), ownership.markersOn(primary.get()), missingMarker.get());
   }
 
-  /** The control database may have lost a term that this observer, or a server, still knows. */
+  /** The control database may have lost a term that this instance or a server still knows. */
   private void restoreTerm(Cluster cluster) {
     try {
       repository.restoreTerm(cluster, leadership.token());

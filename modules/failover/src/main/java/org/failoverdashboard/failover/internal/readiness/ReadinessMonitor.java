@@ -101,7 +101,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    * The cached state of a cluster.
    *
    * @param cluster its definition at the time of the check
-   * @param away the nodes that were unavailable
+   * @param unavailable the nodes that were unavailable
    * @param problems see {@link RecoveryChecks#observedProblems}
    * @param whole whether it was healthy before and after the check
    * @param reported the findings already recorded as events
@@ -111,7 +111,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       Set<NodeId> unavailable,
       List<String> problems,
       boolean whole,
-      OwnershipResolver acts,
+      OwnershipResolver ownership,
       Readiness readiness,
       List<Finding> reported) {}
 
@@ -204,7 +204,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       Time time) {
     this.inspector = new ServerInspector(connections, monitoring, threads, time);
     this.walRetention =
-        new WalRetentionWriter(connections, emitter, Actor.observer(monitoring.instanceName()));
+        new WalRetentionWriter(connections, emitter, Actor.instance(monitoring.instanceName()));
     this.monitoring = monitoring;
     this.snapshotProvider = snapshotProvider;
     this.deploymentFacts = deploymentFacts;
@@ -457,7 +457,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** Returns the last known ownership; empty before the first check. */
   Optional<OwnershipResolver> ownership(ClusterId cluster) {
-    return Optional.ofNullable(known.get(cluster)).map(Known::acts);
+    return Optional.ofNullable(known.get(cluster)).map(Known::ownership);
   }
 
   private List<ServerInspection> lastInspections(ClusterId cluster) {
@@ -492,8 +492,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   /** Returns the sessions at the last check, if that reached the primary. */
   public Optional<SessionSurvey> sessions(ClusterId cluster) {
     return Optional.ofNullable(known.get(cluster))
-        .flatMap(
-            it -> SessionSurvey.of(it.cluster(), it.acts().servers(), it.readiness().askedAt()));
+        .flatMap(it ->
+            SessionSurvey.of(it.cluster(), it.ownership().servers(), it.readiness().askedAt()));
   }
 
   /** Sets the source of archive gaps, which must not block. */
@@ -514,7 +514,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   @Override
   public Optional<SettingComparison> settings(ClusterId cluster) {
     return Optional.ofNullable(known.get(cluster))
-        .flatMap(it -> SettingComparator.compare(it.cluster(), it.acts().servers()));
+        .flatMap(it -> SettingComparator.compare(it.cluster(), it.ownership().servers()));
   }
 
   @Override
@@ -596,7 +596,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   public Readiness recent(ClusterObserved observed) throws InterruptedException {
     if (managerClient.manages(clusterId(observed))) {
       return latest(clusterId(observed))
-          .filter(Readiness::watchedOnly)
+          .filter(Readiness::monitorOnly)
           .orElseGet(() -> readinessForNewManager(observed));
     }
     // Another installation writes its marker just before it starts an operation.
@@ -622,7 +622,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         node ->
             !node.id().equals(cluster.primary())
                 && last.standbyBlocker(node, Finding.Severity::forbidsFailover).isPresent();
-    if (last.watchedOnly() || cluster.nodes().stream().noneMatch(isBlockedStandby)) {
+    if (last.monitorOnly() || cluster.nodes().stream().noneMatch(isBlockedStandby)) {
       return last.afterPrimaryFailure();
     }
     List<ServerInspection> previousInspections = lastInspections(cluster.id());
@@ -716,7 +716,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     Optional<Readiness> lastReadiness = latest(cluster.id());
     // Servers that do not respond are no evidence of another owner.
     boolean stillOurs =
-        !readiness.watchedOnly() && lastReadiness.filter(Readiness::isOurs).isPresent();
+        !readiness.monitorOnly() && lastReadiness.filter(Readiness::isOurs).isPresent();
     Readiness now =
         readiness
             .withOwnership(stillOurs ? Ownership.OURS : readiness.ownership())
@@ -846,7 +846,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     emitter.write(
         cluster.name(),
         "cluster.readiness_changed",
-        Actor.observer(monitoring.instanceName()),
+        Actor.instance(monitoring.instanceName()),
         null,
         reason,
         Map.of(

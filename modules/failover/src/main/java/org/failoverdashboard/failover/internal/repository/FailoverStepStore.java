@@ -116,7 +116,7 @@ final class FailoverStepStore {
     writeRows(claim, rows);
   }
 
-  /** The former primary counts as possibly fenced, so that a rollback lifts its fence. */
+  /** The former primary counts as possibly fenced, so that a rollback unfences it. */
   void importProgress(
       Connection connection, UUID failover, NodeId formerPrimary, FailoverProgress progress)
       throws SQLException {

@@ -483,7 +483,7 @@ public final class JdbcFailoverRepository extends FailoverQueries
         claim.id(),
         node);
     redo.recordPublished(claim, primary.id());
-    inventory.published(claim.electorate().cluster().id(), claim.term(), primary.id());
+    inventory.published(claim.topology().cluster().id(), claim.term(), primary.id());
   }
 
   @Override
@@ -523,7 +523,7 @@ public final class JdbcFailoverRepository extends FailoverQueries
 
   /** Within a term the inventory may have gone back to the old primary with the database. */
   private void applyRestored(FailoverRedoLog.Redone restored) {
-    ClusterId cluster = restored.claim().electorate().cluster().id();
+    ClusterId cluster = restored.claim().topology().cluster().id();
     long term = restored.claim().term();
     if (restored.published() != null) {
       inventory.published(cluster, term, restored.published());

@@ -34,7 +34,7 @@ public final class TopologyRowMapper {
 
   /** For the {@link #PARAMETERS}. */
   public static @Nullable Object[] toParameters(PreFailoverTopology preFailoverTopology) {
-    ManualFailoverRequest failoverRequest = preFailoverTopology.order();
+    ManualFailoverRequest failoverRequest = preFailoverTopology.request();
     NodeId target = failoverRequest == null ? null : failoverRequest.target();
     return new @Nullable Object[] {
       preFailoverTopology.oldPrimary().value(),
@@ -52,7 +52,7 @@ public final class TopologyRowMapper {
       failoverRequest == null ? null : failoverRequest.actor().name(),
       failoverRequest == null ? null : failoverRequest.reason(),
       target == null ? null : target.value(),
-      failoverRequest == null ? null : failoverRequest.lifts().toArray(String[]::new),
+      failoverRequest == null ? null : failoverRequest.overrides().toArray(String[]::new),
       preFailoverTopology.database()
     };
   }

@@ -104,7 +104,7 @@ public final class ConsumerProtectionReconciler {
     this.store = new ConsumerProtectionStore(database);
     this.sql = new NodeSql(connections, _ -> false);
     this.writer =
-        new LogicalSlotWriter(sql, leadership, emitter, Actor.observer(monitoring.instanceName()));
+        new LogicalSlotWriter(sql, leadership, emitter, Actor.instance(monitoring.instanceName()));
     this.errors = errors;
     this.threads = threads;
     this.time = time;

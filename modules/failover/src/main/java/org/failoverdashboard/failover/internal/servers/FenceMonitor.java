@@ -356,7 +356,7 @@ public final class FenceMonitor {
     emitter.write(
         cluster.name(),
         type,
-        Actor.observer(monitoring.instanceName()),
+        Actor.instance(monitoring.instanceName()),
         null,
         reason,
         Map.of("node", node.name()));

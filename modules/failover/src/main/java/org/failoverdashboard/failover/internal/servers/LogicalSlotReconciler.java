@@ -102,7 +102,7 @@ public final class LogicalSlotReconciler
     this.snapshots = snapshots;
     this.sql = new NodeSql(connections, _ -> false);
     this.writer =
-        new LogicalSlotWriter(sql, leadership, emitter, Actor.observer(monitoring.instanceName()));
+        new LogicalSlotWriter(sql, leadership, emitter, Actor.instance(monitoring.instanceName()));
     this.errors = errors;
     this.threads = threads;
     this.time = time;

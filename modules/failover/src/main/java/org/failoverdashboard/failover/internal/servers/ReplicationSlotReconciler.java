@@ -228,7 +228,7 @@ public final class ReplicationSlotReconciler {
         emitter.write(
             cluster.name(),
             "node.wal_retention_changed",
-            Actor.observer(monitoring.instanceName()),
+            Actor.instance(monitoring.instanceName()),
             null,
             bytes == 0
                 ? "the managed max_slot_wal_keep_size was removed from " + node.name()
@@ -366,7 +366,7 @@ public final class ReplicationSlotReconciler {
     emitter.write(
         cluster.name(),
         type,
-        Actor.observer(monitoring.instanceName()),
+        Actor.instance(monitoring.instanceName()),
         null,
         "slot " + task.slot() + " of " + task.on().name() + ": " + reason,
         Map.of("node", task.on().name(), "slot", task.slot()));

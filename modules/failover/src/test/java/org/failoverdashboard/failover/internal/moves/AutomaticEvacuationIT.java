@@ -244,7 +244,7 @@ class AutomaticEvacuationIT extends DegradedLinks {
 
     moves.begin(request, ANN, Set.of(), null);
     executor.reconcile();
-    assertThat(submitted().getFirst().lifts()).containsExactly("long-pause");
+    assertThat(submitted().getFirst().overrides()).containsExactly("long-pause");
     assertThatThrownBy(() ->
             moves.preview(
                 new RegionMoveService.Request(

@@ -38,7 +38,7 @@ final class RegionEvacuationIT extends MovedClusters {
     assertThat(states(id)).containsExactly(State.MOVED, State.MOVING, State.WAITING);
   }
 
-  /** Each region is emptied by an order of its own. */
+  /** Each region is evacuated by a separate request. */
   @Test
   void separateMovesWaitForEachOtherOnASharedHost() throws SQLException {
     sharedHosts = true;
@@ -109,7 +109,7 @@ final class RegionEvacuationIT extends MovedClusters {
     assertThat(move(usMoveId).move().state()).isEqualTo(Progress.DONE);
   }
 
-  /** It was told to have left, and was brought back by a failover before the others had. */
+  /** The primary was recorded as moved, and a failover returned it before the others had left. */
   @Test
   void evacuatesPrimaryAgainWhenItReturnsToTheRegion() throws SQLException {
     UUID id = startMove(Kind.EVACUATE);
@@ -142,7 +142,7 @@ final class RegionEvacuationIT extends MovedClusters {
     assertThat(move(id).move().state()).isEqualTo(Progress.DONE);
   }
 
-  /** It would arrive after the region was told to be empty. */
+  /** The primary would arrive after the region was reported as evacuated. */
   @Test
   void refusesEvacuationWhileAClusterIsFailingBack() throws SQLException {
     evacuateAll();
@@ -163,7 +163,7 @@ final class RegionEvacuationIT extends MovedClusters {
         .hasMessageContaining("eu is already closed by evacuation " + secondEvacuationId);
   }
 
-  /** Its old primary was still away when the other region was emptied again. */
+  /** Its former primary was still unavailable when the other region was evacuated again. */
   @Test
   void failbackToAnOpenRegionContinues() throws SQLException {
     thirdClusterRegion = "ap";

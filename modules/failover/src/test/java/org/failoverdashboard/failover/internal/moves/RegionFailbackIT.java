@@ -54,7 +54,7 @@ final class RegionFailbackIT extends MovedClusters {
     assertThat(states(id)).containsExactly(State.MOVING, State.WAITING, State.WAITING);
   }
 
-  /** One whose home stays away keeps the move open for as long as it likes. */
+  /** A cluster whose home node stays unavailable keeps the move open indefinitely. */
   @Test
   void ignoresAClusterThatLeavesAgainAfterFailback() throws SQLException {
     evacuateAll();
@@ -120,7 +120,7 @@ final class RegionFailbackIT extends MovedClusters {
         .containsExactly(tuple("c1", State.WAITING), tuple("c2", State.WAITING));
   }
 
-  /** Its own way home is told, however often its primary is lost afterwards. */
+  /** The report shows the failback itself, regardless of later failovers. */
   @Test
   void reportExcludesIncidentsAfterTheFailback() throws SQLException {
     evacuateAll();
@@ -368,7 +368,7 @@ final class RegionFailbackIT extends MovedClusters {
     assertThat(move(olderFailbackId).move().state()).isEqualTo(Progress.DONE);
   }
 
-  /** The observer that led died in between. */
+  /** The leader instance crashed between the evacuation and the failback. */
   @Test
   void leaderFailsBackOnceAfterADrill() throws SQLException {
     drillClusters.add(clusterId(1));
@@ -393,7 +393,7 @@ final class RegionFailbackIT extends MovedClusters {
         .containsExactly(failback.id(), evacuationId);
     assertThat(failback.kind()).isEqualTo(Kind.RETURN);
     assertThat(failback.drill()).isTrue();
-    assertThat(failback.orderedBy()).isEqualTo(ANN);
+    assertThat(failback.requestedBy()).isEqualTo(ANN);
     assertThat(failback.reason()).startsWith("back after the drill: xx").hasSize(2000);
     assertThat(states(failback.id())).containsExactly(State.MOVING, State.WAITING);
     assertThat(operationKind(failback.id(), 1)).isEqualTo(Operation.Kind.DRILL);

@@ -83,7 +83,7 @@ class RegionMoveStoreIT extends ThreeClusters {
     assertThat(states(id)).containsExactly(State.MOVED, State.MOVED, State.MOVED);
   }
 
-  /** Its target died in the first, which took its writers away. */
+  /** The target failed during the first attempt, which had already interrupted writes. */
   @Test
   void listsTheIncidentOfEveryAttempt() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));

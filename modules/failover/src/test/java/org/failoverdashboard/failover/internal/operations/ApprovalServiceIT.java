@@ -184,8 +184,8 @@ class ApprovalServiceIT extends LeaderClusterFixture {
     assertThat(Objects.requireNonNull(operation.approval()).until())
         .isEqualTo(operation.expiresAt())
         .isBetween(
-            operation.orderedAt().plusSeconds(7 * 60 - 5),
-            operation.orderedAt().plusSeconds(7 * 60 + 5));
+            operation.requestedAt().plusSeconds(7 * 60 - 5),
+            operation.requestedAt().plusSeconds(7 * 60 + 5));
   }
 
   @Test

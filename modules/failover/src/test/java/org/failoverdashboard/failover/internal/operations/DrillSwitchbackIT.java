@@ -38,7 +38,7 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
     PendingOperation switchback = repository().pendingOperations().getFirst();
     assertThat(switchback.kind()).isEqualTo(PendingOperation.Kind.DRILL);
     assertThat(switchback.target()).isEqualTo(oldPrimary.id());
-    assertThat(switchback.lifts()).containsExactly("logical-slot-loss");
+    assertThat(switchback.overrides()).containsExactly("logical-slot-loss");
     assertThat(switchback.by()).isEqualTo(ADMIN);
     assertThat(switchback.reason()).isEqualTo("back after the drill: to see it");
     assertThat(operationService().page(null, 10))

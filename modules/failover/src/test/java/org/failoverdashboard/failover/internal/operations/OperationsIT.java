@@ -130,7 +130,7 @@ class OperationsIT extends LeaderClusterFixture {
         .hasMessageContaining("promote a standby manually");
   }
 
-  /** An observer that froze while it appended an event holds up orders for seconds. */
+  /** An instance that freezes while it appends an event delays requests for seconds. */
   @Test
   void requestWaitingForTheEventStoreDoesNotBlockAClaim() {
     List<UUID> claimedIds = new ArrayList<>();
@@ -246,7 +246,7 @@ class OperationsIT extends LeaderClusterFixture {
     assertThat(operation(id).outcome()).isEqualTo("because");
   }
 
-  /** Whoever leads goes on with its last step, and nobody with an earlier one. */
+  /** The leader resumes it at the last recorded step, never at an earlier one. */
   @Test
   void startedClusterSwitchoverDoesNotExpire() throws SQLException, FailoverLogException {
     UUID id = operationService().submit(switchoverRequest(null, "maintenance"), ADMIN, null);

@@ -152,7 +152,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
         .contains("primary_slot_name=mine");
   }
 
-  /** The disk does not take what ALTER SYSTEM writes: here a pipe that is full and nobody reads. */
+  /** A named pipe without a reader simulates a disk that blocks the write of ALTER SYSTEM. */
   @Test
   void checkLeavesAtMostOneSessionWhenDiskHangs() throws Exception {
     Path file = settingsFile(standby);

@@ -312,7 +312,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     assertThat(inspectedNodes).hasSize(4);
   }
 
-  /** Somebody else may act on them. Whoever failed to answer is not waited for. */
+  /** Another manager may have taken over the servers. Nodes that failed to respond are skipped. */
   @Test
   void rechecksStaleClusterOwnershipBeforeChangingServers() throws InterruptedException {
     diagnosisKind = Kind.PRIMARY_DEAD;
@@ -403,11 +403,11 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     patroniConfigured = true;
     diagnosisKind = Kind.PRIMARY_DEAD;
 
-    assertThat(monitor.recent(observeCluster()).watchedOnly()).isTrue();
+    assertThat(monitor.recent(observeCluster()).monitorOnly()).isTrue();
     assertThat(monitor.recent(observeCluster()).findings())
         .extracting(Finding::check)
         .contains("patroni");
-    assertThat(monitor.cached(new ClusterId(new UUID(1, 1))).watchedOnly()).isTrue();
+    assertThat(monitor.cached(new ClusterId(new UUID(1, 1))).monitorOnly()).isTrue();
     assertThat(inspectedNodes).as("no server is queried").isEmpty();
   }
 
@@ -432,7 +432,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     }
   }
 
-  /** What is there for a moment is no news; what stays is told once, and so is its end. */
+  /** A transient finding is not recorded. A lasting one is recorded once, and so is its end. */
   @Test
   void recordsFindingAfterTwoConsecutiveChecks() throws InterruptedException {
     advanceAndCheck();

@@ -260,7 +260,8 @@ final class ReadinessQueriesIT {
 
     assertThat(scanUnloggedTables("actor", "a"))
         .containsExactly(new Fact(Kind.UNLOGGED, "closed", "", ""), baskets);
-    assertThat(scanUnloggedTables(cluster.observer().user(), cluster.observer().password()))
+    assertThat(
+            scanUnloggedTables(cluster.dashboardRole().user(), cluster.dashboardRole().password()))
         .containsExactly(new Fact(Kind.UNLOGGED, "closed", "cache", ""), baskets);
     assertThat(scanUnloggedTables("watcher", "w"))
         .containsExactly(
@@ -491,7 +492,9 @@ final class ReadinessQueriesIT {
     assertThat(cluster.awaitStreaming(primary)).isTrue();
   }
 
-  /** A standby lets nobody drop what it copied: that goes with the primary's. */
+  /**
+   * A synchronized slot cannot be dropped on the standby. It is dropped with the primary's slot.
+   */
   @Test
   void reportsInvalidatedSlotOnServerThatCanDropIt() throws Exception {
     String upstream = queryValue(standby, "show primary_conninfo");
@@ -578,7 +581,7 @@ final class ReadinessQueriesIT {
     }
   }
 
-  /** It tells from where on it kept WAL, and keeps none. */
+  /** The slot still reports its restart LSN, although it retains no WAL. */
   @Test
   void invalidatedSlotRetainsNoWal() throws Exception {
     String slot = " from pg_replication_slots where slot_name = 'forgotten'";
@@ -626,7 +629,7 @@ final class ReadinessQueriesIT {
   }
 
   private static ServerInspection inspectAsSuperuser(LabNode lab) throws SQLException {
-    return inspect(lab, cluster.observer().user(), cluster.observer().password());
+    return inspect(lab, cluster.dashboardRole().user(), cluster.dashboardRole().password());
   }
 
   private static void exhaustConnections(
@@ -654,12 +657,12 @@ final class ReadinessQueriesIT {
   @Test
   @Tag("smoke")
   void inspectionWorksWithMonitoringRole() throws SQLException {
-    assertThat(inspect(primary, "watcher", "w").rights())
+    assertThat(inspect(primary, "watcher", "w").privileges())
         .filteredOn(NodePrivilege::given)
         .extracting(NodePrivilege::right)
         .containsExactlyInAnyOrder(
             "watch", "read-settings", "read-settings-files", "read-access-rules");
-    assertThat(inspect(primary, "actor", "a").rights())
+    assertThat(inspect(primary, "actor", "a").privileges())
         .filteredOn(right -> !right.given())
         .extracting(NodePrivilege::right)
         .containsExactlyInAnyOrder("end-sessions-of-superusers", "keep-slots", "read-histories");
@@ -674,7 +677,7 @@ final class ReadinessQueriesIT {
       execute(standby, "select pg_reload_conf()");
       awaitQueryResult(standby, "show allow_alter_system", "off");
 
-      assertThat(inspectAsSuperuser(standby).rights())
+      assertThat(inspectAsSuperuser(standby).privileges())
           .filteredOn(right -> right.right().startsWith("set-"))
           .isNotEmpty()
           .allSatisfy(right -> {

@@ -40,7 +40,7 @@ class RepmgrIT {
 
   @TempDir private Path directory;
 
-  /** Its manual gives it a database of its name, and lets people take another. */
+  /** The repmgr manual uses a database named repmgr, but allows any name. */
   @Test
   void detectsRepmgrWithAnyDatabaseName() throws Exception {
     assertTrue(

@@ -319,18 +319,18 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     repository(first).completed(claim);
 
     assertThat(repository(second).losslessTimelines(cluster().id()))
-        .containsExactly(claim.electorate().timeline());
+        .containsExactly(claim.topology().timeline());
   }
 
   @Test
   void listsThePrimariesThatWereReplacedOnATimeline() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    int timeline = claim.electorate().timeline();
+    int timeline = claim.topology().timeline();
     repository(first).publish(claim, candidate, false);
     repository(first).completed(claim);
 
     assertThat(repository(second).primariesReplacedOn(cluster().id(), timeline))
-        .containsExactly(claim.electorate().oldPrimary());
+        .containsExactly(claim.topology().oldPrimary());
     assertThat(repository(second).primariesReplacedOn(cluster().id(), timeline + 1)).isEmpty();
   }
 
@@ -707,7 +707,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
   private static FailoverClaim claimResumedBy(LeaderLease lease, FailoverClaim claim) {
     return new FailoverClaim(
-        claim.id(), claim.incident(), claim.term(), claim.electorate(), lease.token());
+        claim.id(), claim.incident(), claim.term(), claim.topology(), lease.token());
   }
 
   private static final class NoSecretKey implements SecretCipher {

@@ -58,7 +58,7 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
     assertThat(queryLong("select term from stray_fence")).isEqualTo(3);
   }
 
-  /** A cluster that was switched away from has a term and no primary. */
+  /** After a switchover to a standby cluster, the former main cluster has a term and no primary. */
   @Test
   void restoresLostTermWhenNoPrimaryIsKnown() throws FailoverLogException, SQLException {
     repository(first).adopt(cluster().withTerm(3, null), candidate.id(), first.token());
@@ -218,7 +218,7 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
     assertThat(queryLong("select count(*) from failover")).isEqualTo(1);
   }
 
-  /** People read it on the page of the incident. */
+  /** Users see this error on the incident page. */
   @Test
   void stepErrorOmitsTheSqlStatement() throws FailoverLogException {
     JdbcFailoverRepository repository = repository(first);

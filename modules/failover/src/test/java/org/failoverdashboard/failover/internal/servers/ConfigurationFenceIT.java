@@ -26,7 +26,10 @@ import org.failoverdashboard.failover.internal.servers.FencedWriteDetector.Write
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nobody is acknowledged a write on a fenced server, and who was is found out. */
+/**
+ * Tests that a fenced server acknowledges no writes, and that writes which bypass the fence are
+ * detected.
+ */
 @Tag("operations")
 final class ConfigurationFenceIT extends OldPrimary {
   @Test
@@ -101,7 +104,8 @@ final class ConfigurationFenceIT extends OldPrimary {
   void fenceKeepsItsOwnSessionsWhenRoleIsSwitched() throws Exception {
     execute(oldPrimary, "create role owner superuser", "alter role failover set role = 'owner'");
     try (LabServers.Connections monitorConnections =
-        new LabServers.Connections(cluster.observer().user(), cluster.observer().password())) {
+        new LabServers.Connections(
+            cluster.dashboardRole().user(), cluster.dashboardRole().password())) {
       monitorConnections.with(node(oldPrimary), TIMEOUT, connection -> connection.isValid(1));
 
       servers.fence(node(oldPrimary));
@@ -289,7 +293,8 @@ final class ConfigurationFenceIT extends OldPrimary {
     oldPrimary.server().start("-c", "synchronous_commit=off");
     String[] writeStatements = {"begin read write", "insert into t values (1)", "commit"};
     try (LabServers.Connections monitorConnections =
-        new LabServers.Connections(cluster.observer().user(), cluster.observer().password())) {
+        new LabServers.Connections(
+            cluster.dashboardRole().user(), cluster.dashboardRole().password())) {
       JdbcNodeOperations newOperations = NodeOperationsFixture.create(monitorConnections, time);
       assertThatThrownBy(() -> newOperations.quiesce(node(oldPrimary), 1, TIMEOUT))
           .isInstanceOf(NodeOperationException.class)

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What is told of an old primary that stays up beside the new one. */
+/** Tests what is reported about a former primary that keeps running beside the new one. */
 @Tag("operations")
 final class FenceMonitorIT extends OldPrimary {
   private final AtomicBoolean leading = new AtomicBoolean(true);
@@ -92,7 +92,7 @@ final class FenceMonitorIT extends OldPrimary {
             assertThat(event.reason()).contains("tried to write there while next", "plain ("));
   }
 
-  /** One that stands in the catalog is too short for any look, and is taken away by the fence. */
+  /** A role's timeout can expire between two checks, so the fence removes it from the catalog. */
   @Test
   void roleTimeoutDoesNotAcknowledgePreparedTransaction() throws Exception {
     isAcknowledged("plain", "begin", "insert into t values (1)", "prepare transaction 'y'");
@@ -169,7 +169,10 @@ final class FenceMonitorIT extends OldPrimary {
     assertThat(events).noneMatch(event -> event.reason().contains("acknowledged"));
   }
 
-  /** Before PostgreSQL 16 it may have been autovacuum, for which nobody is to be ended. */
+  /**
+   * Before PostgreSQL 16, the commit may come from autovacuum, which does not justify terminating
+   * sessions.
+   */
   @Test
   void reportsPossibleAutovacuumCommitAsUncertain() throws Exception {
     restartWithInstallation(PostgresInstallations.ofVersion(15));
@@ -197,13 +200,14 @@ final class FenceMonitorIT extends OldPrimary {
     }
   }
 
-  /** One that is far away, or hangs, would leave the writers on all others alone meanwhile. */
+  /** Otherwise one distant or hung node would delay the checks for writers on all others. */
   @Test
   void checksFormerPrimariesInParallel() throws Exception {
     CyclicBarrier barrier = new CyclicBarrier(2);
     List<String> checkedNodes = new CopyOnWriteArrayList<>();
     try (LabServers.Connections barrierConnections =
-        new LabServers.Connections(cluster.observer().user(), cluster.observer().password()) {
+        new LabServers.Connections(
+            cluster.dashboardRole().user(), cluster.dashboardRole().password()) {
           @Override
           public <T> T with(Node node, Duration timeout, Work<T> work) throws SQLException {
             try {

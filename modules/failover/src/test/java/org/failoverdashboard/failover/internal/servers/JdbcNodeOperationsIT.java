@@ -86,7 +86,8 @@ final class JdbcNodeOperationsIT {
     candidate = cluster.nodes().get(1);
     other = cluster.nodes().get(2);
     connections =
-        new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
+        new LabServers.Connections(
+            cluster.dashboardRole().user(), cluster.dashboardRole().password());
     servers = NodeOperationsFixture.create(connections, time);
     walReceiverControl = servers.walReceiverControl();
   }
@@ -141,7 +142,7 @@ final class JdbcNodeOperationsIT {
     awaitQueryResult(other, "show log_min_messages", "notice");
     assertThat(Files.readString(other.server().settings().log()))
         .contains("show log_min_messages")
-        .doesNotContain(cluster.observer().password());
+        .doesNotContain(cluster.dashboardRole().password());
   }
 
   @Test
@@ -230,7 +231,10 @@ final class JdbcNodeOperationsIT {
     assertThat(candidate.isPrimary()).isTrue();
   }
 
-  /** ALTER SYSTEM changes nothing there: it would go on confirming what the old primary writes. */
+  /**
+   * ALTER SYSTEM cannot override it, so the standby would keep confirming the former primary's
+   * commits.
+   */
   @Test
   void rejectsUpstreamSetOnCommandLine() throws Exception {
     String upstream = queryValue(candidate, "show primary_conninfo");
@@ -262,7 +266,7 @@ final class JdbcNodeOperationsIT {
     assertThat(other.streamsFrom(candidate)).isTrue();
   }
 
-  /** An old primary that came back meanwhile is fenced once nothing else is under way. */
+  /** A former primary that has returned is fenced only after the running steps end. */
   @Test
   void repointFailsImmediatelyForNodeNotInRecovery() throws Exception {
     String upstream = servers.upstream(node(other)).connection();
@@ -408,7 +412,9 @@ final class JdbcNodeOperationsIT {
         null);
   }
 
-  /** Its receiver goes on until the delay is over: nobody waits for that. */
+  /**
+   * Its WAL receiver keeps running until the delay expires, and the detach does not wait for that.
+   */
   @Test
   void detachOfDelayedStandbyReportsRemainingWalSender() throws Exception {
     execute(other, "alter system set recovery_min_apply_delay = '1h'");
@@ -649,7 +655,10 @@ final class JdbcNodeOperationsIT {
     assertPromotionRemovesFence();
   }
 
-  /** Whoever makes a standby's sessions read-only by its file does not think of its promotion. */
+  /**
+   * A standby configured as read-only in postgresql.conf must still accept writes after its
+   * promotion.
+   */
   @Test
   void promotionOverridesReadOnlyConfiguration() throws Exception {
     Path file = candidate.server().dataDirectory().resolve("postgresql.conf");

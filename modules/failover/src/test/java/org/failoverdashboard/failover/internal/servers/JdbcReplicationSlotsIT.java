@@ -90,7 +90,8 @@ final class JdbcReplicationSlotsIT {
     candidate = cluster.nodes().get(1);
     laggingStandby = cluster.nodes().get(2);
     connections =
-        new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
+        new LabServers.Connections(
+            cluster.dashboardRole().user(), cluster.dashboardRole().password());
     sql = new NodeSql(connections, node -> false);
     slots = new JdbcReplicationSlots(sql);
     for (LabNode node : cluster.nodes()) {
@@ -236,7 +237,9 @@ final class JdbcReplicationSlotsIT {
         .isGreaterThanOrEqualTo(Lsn.parse(end));
   }
 
-  /** Nobody but this program moves that on there, and the cascade passes it to the primary. */
+  /**
+   * Only Failover Dashboard advances that slot, and the cascade would pass its xmin to the primary.
+   */
   @Test
   void abandonedCascadingStandbySlotHoldsNoXmin() throws Exception {
     String hasXminSql =
@@ -269,7 +272,7 @@ final class JdbcReplicationSlotsIT {
         laggingStandby, "select sender_port::text from pg_stat_wal_receiver", port(upstream));
   }
 
-  /** It tells for ever where its replay ended. */
+  /** A promoted server keeps reporting the position at which its replay ended. */
   @Test
   void advancesSlotOnPromotedServer() throws Exception {
     execute(candidate, "select pg_promote()");
@@ -335,7 +338,7 @@ final class JdbcReplicationSlotsIT {
         .contains("is using it on " + oldPrimary.name());
   }
 
-  /** From 18 on nobody can stream by one that was invalidated, nor can it be moved on. */
+  /** Since PostgreSQL 18, an invalidated slot can be neither used for streaming nor advanced. */
   @Test
   void recreatesInvalidatedSlotBeforeRepointing() throws Exception {
     String status = "select wal_status from pg_replication_slots where slot_name = 'away'";

@@ -129,7 +129,7 @@ final class LeastPrivilegeIT {
     }
   }
 
-  /** Another observer took the switchover for abandoned while this one's host stood still. */
+  /** Another instance rolled the switchover back while this instance's host was suspended. */
   @Test
   void doesNotPromoteAfterOldPrimaryIsUnfenced() throws Exception {
     JdbcNodeOperations servers = operationsAs("actor", "a");
@@ -150,7 +150,10 @@ final class LeastPrivilegeIT {
     }
   }
 
-  /** It is in a transaction as well, and whoever tries to end it ends nobody after it. */
+  /**
+   * That client is also in a transaction. A failure to terminate it must not spare the sessions
+   * after it.
+   */
   @Test
   void authenticatingClientDoesNotBlockConflictResolution() throws Exception {
     execute(
@@ -258,7 +261,7 @@ final class LeastPrivilegeIT {
     return client;
   }
 
-  /** By then it receives nothing any more, and nobody else would read where it stands. */
+  /** The standby is already detached at that point, and its position would not be read again. */
   @Test
   void readsStandbyPositionWithoutFileListingPrivilege() throws Exception {
     execute(oldPrimary, "revoke execute on function pg_ls_waldir() from pg_monitor");
@@ -271,7 +274,7 @@ final class LeastPrivilegeIT {
     assertThat(standbyPosition.position()).isGreaterThan(Lsn.ZERO);
   }
 
-  /** PostgreSQL lets nobody but superusers end a superuser's session. */
+  /** PostgreSQL allows only superusers to terminate a superuser's session. */
   @Test
   void onlySuperuserSessionsSurviveFencing() throws Exception {
     JdbcNodeOperations servers = operationsAs("actor", "a");
@@ -301,7 +304,7 @@ final class LeastPrivilegeIT {
         .isEqualTo("1");
   }
 
-  /** Its clients, or other observers, have taken every other place on the new primary. */
+  /** Clients or other instances have used all other connection slots on the new primary. */
   @Test
   void createsSlotWhenConnectionsAreExhausted() throws Exception {
     execute(oldPrimary, "alter role actor replication connection limit 1");

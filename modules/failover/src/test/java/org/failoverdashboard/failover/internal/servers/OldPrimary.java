@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real server, and whoever tries to write on it, whatever he was allowed. */
+/** A real server and clients with various privileges that try to write to it. */
 @Timeout(120)
 abstract class OldPrimary {
   static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -67,7 +67,8 @@ abstract class OldPrimary {
     cluster.grantSuperuser();
     oldPrimary = cluster.nodes().getFirst();
     connections =
-        new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
+        new LabServers.Connections(
+            cluster.dashboardRole().user(), cluster.dashboardRole().password());
     servers = NodeOperationsFixture.create(connections, time);
     execute(
         oldPrimary,

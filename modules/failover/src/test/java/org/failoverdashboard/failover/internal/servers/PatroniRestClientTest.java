@@ -71,7 +71,7 @@ class PatroniRestClientTest extends FixedInventory {
     patroni.close();
   }
 
-  /** Nobody listens on the first node. */
+  /** Nothing listens on the first node. */
   @Test
   void readsClusterFromAnyMember() throws InterruptedException {
     ManagerStatus status = rest.status(cluster);
@@ -153,7 +153,7 @@ class PatroniRestClientTest extends FixedInventory {
         .contains("no auth header received", "https://user:password@{host}:8008");
   }
 
-  /** Whoever may declare a node would be sent the password otherwise. */
+  /** Otherwise any user who may add a node could obtain the password. */
   @Test
   void withholdsPasswordFromNodeAddedLater() throws InterruptedException {
     api =
@@ -166,7 +166,7 @@ class PatroniRestClientTest extends FixedInventory {
     assertThat(rest.status(cluster).silence()).as("questions need none").isNull();
   }
 
-  /** When its host is back, its Patroni would have whoever leads by then step down. */
+  /** When its host returns, its Patroni would process the request and demote the current leader. */
   @Test
   void doesNotSendFailoverToFailedPrimary() throws InterruptedException {
     Cluster failedCluster = clusterOf(node("n2", 2), node("n1", 1), node("n3", 3));
@@ -183,7 +183,7 @@ class PatroniRestClientTest extends FixedInventory {
     assertThat(patroni.requests).isEmpty();
   }
 
-  /** It would carry out later what it was sent meanwhile. */
+  /** The host would execute the request later, when it resumes. */
   @Test
   void sendsNoOperationToFrozenHost() throws IOException, InterruptedException {
     try (ServerSocket frozenServer =
@@ -231,7 +231,7 @@ class PatroniRestClientTest extends FixedInventory {
     }
   }
 
-  /** The checks of readiness go on, and so does what they protect. */
+  /** An invalid host must not abort the readiness checks or the operations that depend on them. */
   @Test
   void treatsInvalidHostAsUnreachable() throws InterruptedException {
     Cluster invalidHostCluster = clusterOf(node("n1", 1, "pg_1"));

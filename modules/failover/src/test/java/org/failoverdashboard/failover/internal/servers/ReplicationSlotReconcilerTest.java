@@ -319,7 +319,7 @@ class ReplicationSlotReconcilerTest
     assertThat(executedTasks).containsExactly("Drop beta on alpha");
   }
 
-  /** A missing slot may be all that keeps the standby away for which commits wait. */
+  /** A missing slot may be the only reason that the synchronous standby cannot connect. */
   @Test
   void createsSlotWhileCommitsAreStalled() throws SQLException {
     diagnosisKind = Kind.COMMITS_STALLED;

@@ -28,7 +28,7 @@ final class StandInPatroni implements AutoCloseable {
 
   private final HttpServer server;
 
-  /** What it answers to an order. */
+  /** The HTTP status of its response to a request. */
   int status = 200;
 
   String responseBody = "Successfully switched over to \"n2\"";

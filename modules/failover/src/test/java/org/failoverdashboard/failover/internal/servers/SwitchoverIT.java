@@ -385,8 +385,8 @@ class SwitchoverIT {
   }
 
   /**
-   * A client that writes however often it is told that it may not: it overrides read-only, and
-   * comes back at once whenever its session is ended.
+   * A client that keeps trying to write. It overrides read-only mode and reconnects as soon as its
+   * session is terminated.
    */
   private static final class Insisting implements AutoCloseable {
     final List<Long> acknowledgedIds = Collections.synchronizedList(new ArrayList<>());
@@ -447,14 +447,14 @@ class SwitchoverIT {
     }
   }
 
-  /** One kept connection for each node, as an observer's. */
+  /** Keeps one connection open for each node, as an instance does. */
   private static final class Connections extends LabServers.Connections {
     private final Map<NodeId, Connection> openConnections = new ConcurrentHashMap<>();
     private final Map<NodeId, ReentrantLock> locks = new ConcurrentHashMap<>();
 
-    /** Opened ahead of need, as an observer does. */
+    /** Opens the connections in advance, as an instance does. */
     Connections(LabCluster lab, Collection<Node> nodes) throws SQLException {
-      super(lab.observer().user(), lab.observer().password());
+      super(lab.dashboardRole().user(), lab.dashboardRole().password());
       for (Node node : nodes) {
         with(node, TIMEOUT, connection -> connection.isValid(1));
       }

@@ -112,7 +112,7 @@ final class WalSenderBlockerIT extends OldPrimary {
     return DriverManager.getConnection(
         "jdbc:postgresql://%s/postgres?%s"
             .formatted(oldPrimary.address(), LabServers.REPLICATION_URL_PARAMETERS),
-        cluster.observer().user(),
-        cluster.observer().password());
+        cluster.dashboardRole().user(),
+        cluster.dashboardRole().password());
   }
 }

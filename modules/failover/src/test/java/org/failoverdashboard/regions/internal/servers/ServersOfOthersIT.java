@@ -138,7 +138,8 @@ class ServersOfOthersIT {
         lab.nodes().stream()
             .collect(Collectors.toMap(LabNode::name, node -> node.address().toString()));
 
-    DiscoveredCluster discovered = discovery.discover(discoveryForm(lab.observer(), addresses));
+    DiscoveredCluster discovered =
+        discovery.discover(discoveryForm(lab.dashboardRole(), addresses));
 
     assertThat(discovered.notes())
         .containsExactly("Creating the cluster would fail: there is a cluster orders already.");
@@ -209,7 +210,7 @@ class ServersOfOthersIT {
             .map(i -> new DiscoveredServer("15/main", lab.nodes().get(i).address(), null, i == 0))
             .toList();
     return DiscoveryForms.proposal(
-            discoveryForm(lab.observer(), Map.of()),
+            discoveryForm(lab.dashboardRole(), Map.of()),
             new TopologyWalker.Result("7431", servers, List.of(), List.of()),
             true)
         .notes()
@@ -356,7 +357,7 @@ class ServersOfOthersIT {
                 switch (method.getName()) {
                   case "cluster" -> Optional.of(cluster);
                   case "requireCluster" -> cluster;
-                  case "credentials" -> lab.observer();
+                  case "credentials" -> lab.dashboardRole();
                   default -> ServerTls.PREFERRED;
                 });
     replicationService.editor =

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A downsampled time series of one node's metrics.
  *
- * @param observer the instance that took the samples; null if the node was never sampled
+ * @param instance the instance that took the samples; null if the node was never sampled
  * @param level the coarsest resolution used
  * @param stepMs the interval that one point covers
  * @param points in chronological order; intervals without samples are omitted
  */
 public record Chart(
     NodeId node,
-    @Nullable String observer,
+    @Nullable String instance,
     SampleResolution level,
     Instant from,
     Instant to,

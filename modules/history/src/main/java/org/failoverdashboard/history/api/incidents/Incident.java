@@ -140,7 +140,7 @@ public record Incident(
     RUNNING,
     /** Ended well: every reachable standby streams from the new primary. */
     RESOLVED,
-    /** The primary came back by itself. */
+    /** The primary recovered by itself. */
     RECOVERED,
     /** Waits for an operator. */
     BLOCKED,

@@ -39,7 +39,7 @@ public record IncidentReport(
    *
    * @param votes each with {@code observer} and {@code diagnosis}
    * @param vetoes each with {@code guard}, {@code reason} and {@code override}
-   * @param lifted guards that an operator overrode
+   * @param overridden guards that an operator overrode
    * @param candidates each with {@code node}, {@code position} and {@code eligible}
    * @param loss the possible data loss; null if no promotion was planned
    */

@@ -91,7 +91,7 @@ public final class RegionFailureDetector {
             .filter(RegionFailureDetector::isRegionFailure)
             .map(group -> createLoss(domain, group, now))
             .forEach(regionLosses::add));
-    regionLosses.sort(Comparator.comparing((Loss loss) -> loss.move().orderedAt()).reversed());
+    regionLosses.sort(Comparator.comparing((Loss loss) -> loss.move().requestedAt()).reversed());
     return regionLosses;
   }
 

@@ -153,7 +153,7 @@ public record RegionMoveReport(
         countClusters(move, State.MOVED),
         countClusters(move, State.NOT_MOVED),
         maxOrNull(outages.stream().map(Outage::rtoMs)),
-        last == null ? null : Duration.between(move.orderedAt(), last).toMillis(),
+        last == null ? null : Duration.between(move.requestedAt(), last).toMillis(),
         attemptsPerCluster.stream()
             .flatMap(clusterAttempts -> mergeAttempts(clusterAttempts, outage).stream())
             .toList());

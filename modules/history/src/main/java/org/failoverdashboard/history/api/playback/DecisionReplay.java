@@ -29,7 +29,7 @@ public record DecisionReplay(
   /**
    * One snapshot evaluated under both policies.
    *
-   * @param observer the instance that decided
+   * @param instance the instance that decided
    * @param decided the decision under the original policy
    * @param otherwise the decision under the alternative policy
    * @param seen the original diagnosis
@@ -38,7 +38,7 @@ public record DecisionReplay(
    */
   public record Step(
       Instant at,
-      String observer,
+      String instance,
       String recordedRule,
       Diagnosis seen,
       Decision decided,

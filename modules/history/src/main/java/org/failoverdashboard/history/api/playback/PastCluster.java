@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a cluster at a past time, as seen by one instance.
  *
- * @param observer the instance
+ * @param instance the instance
  * @param changedAt when the view last changed
- * @param watched false if the instance may have stopped monitoring by then; the view is then its
+ * @param monitored false if the instance may have stopped monitoring by then; the view is then its
  *     last one
  * @param primary the published primary, if any
  * @param evidence the reason for the diagnosis at the last change
@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 public record PastCluster(
     String id,
     String name,
-    String observer,
+    String instance,
     Instant changedAt,
-    boolean watched,
+    boolean monitored,
     long term,
     @Nullable String primary,
     Diagnosis.Kind diagnosis,
@@ -41,7 +41,7 @@ public record PastCluster(
     return new PastCluster(
         id,
         name,
-        observer,
+        instance,
         changedAt,
         stillMonitored,
         term,

@@ -68,7 +68,7 @@ public final class ProtectionRule {
   }
 
   private static boolean hasFault(Readiness readiness) {
-    return !readiness.watchedOnly()
+    return !readiness.monitorOnly()
         && readiness.blockers().stream()
             .anyMatch(finding -> !INTENTIONAL_BLOCKERS.contains(finding.check()));
   }

@@ -138,7 +138,7 @@ public final class DecisionReplayer {
     List<InstanceVote> votes =
         snapshot.votes().stream()
             .map(vote ->
-                vote.observer().equals(instanceName)
+                vote.instance().equals(instanceName)
                     ? new InstanceVote(instanceName, diagnosis.kind())
                     : vote)
             .toList();

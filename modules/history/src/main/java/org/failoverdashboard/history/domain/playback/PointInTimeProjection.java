@@ -22,13 +22,13 @@ public final class PointInTimeProjection {
   public static final String CLUSTER_DELETED = "inventory.cluster_deleted";
 
   /** Whose samples, and of which node. */
-  public record Series(String observer, String node) {}
+  public record Series(String instance, String node) {}
 
   /**
-   * When clusters were created and deleted last at or before the moment, by name.
+   * The latest creation and deletion time of each cluster name, at or before the requested time.
    *
-   * <p>Another observer can still record a view a moment after the deletion, of what it had not yet
-   * heard is gone: only a creation brings a cluster back.
+   * <p>Another instance can record a view shortly after a deletion that it has not seen yet. Only a
+   * creation therefore makes a cluster exist again.
    */
   public record Existence(Map<String, Instant> created, Map<String, Instant> deleted) {
     public Existence {
@@ -63,8 +63,8 @@ public final class PointInTimeProjection {
       String localInstance,
       Instant instant) {
     Comparator<PastCluster> preference =
-        Comparator.comparing(PastCluster::watched)
-            .thenComparing(view -> view.observer().equals(localInstance))
+        Comparator.comparing(PastCluster::monitored)
+            .thenComparing(view -> view.instance().equals(localInstance))
             .thenComparing(PastCluster::changedAt);
     return views.stream()
         .filter(view -> !existence.isDeleted(view))
@@ -81,7 +81,7 @@ public final class PointInTimeProjection {
       PastCluster view, Map<Series, SampledMetrics> metrics, Instant instant) {
     List<PastNode> nodes =
         view.nodes().stream()
-            .map(node -> node.with(metrics.get(new Series(view.observer(), node.id()))))
+            .map(node -> node.with(metrics.get(new Series(view.instance(), node.id()))))
             .toList();
     boolean recentlyChanged = !view.changedAt().isBefore(instant.minus(MONITORING_TIMEOUT));
     boolean monitored = recentlyChanged || nodes.stream().anyMatch(node -> node.numbers() != null);

@@ -60,7 +60,8 @@ public final class ProfileReplay {
                   .isAfter(openSuspicion.lastEventAt.plus(DecisionReplayer.INCIDENT_GAP)))) {
         openSuspicion = null;
       }
-      if (snapshot.circumstances().failoverRunning() || snapshot.circumstances().order() != null) {
+      if (snapshot.circumstances().failoverRunning()
+          || snapshot.circumstances().request() != null) {
         continue;
       }
       if (openSuspicion == null && snapshot.diagnosis().kind().primaryLost()) {

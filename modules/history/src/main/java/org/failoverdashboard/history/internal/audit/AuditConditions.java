@@ -63,11 +63,11 @@ record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable Audi
   }
 
   /**
-   * By the index of words, in the month that the statement calls {@code month}. A person's name is
-   * among the words of what they did, so one index holds both who and what. Left to itself
-   * PostgreSQL takes all that the person ever did apart into words: seconds of it.
+   * Filters with the word index, within the month that the statement calls {@code month}. The
+   * actor's name is indexed with the words of an event, so one index covers both. PostgreSQL's own
+   * plan would parse all of the actor's events into words, which takes seconds.
    *
-   * @param rareWords the words that the index is asked for
+   * @param rareWords the words to look up in the index
    */
   void addWordIndexFilter(List<String> rareWords) {
     addScopeFilter();
@@ -88,9 +88,9 @@ record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable Audi
   }
 
   /**
-   * Looks at each event for words and object. Words must stand in its text anyhow: to take that
-   * apart takes ten times as long, and PostgreSQL asks the cheaper question first. Letters beyond
-   * ASCII have more than one lower case.
+   * Filters each event by words and object, without the index. A substring test comes first,
+   * because parsing the text into words takes ten times as long. It is limited to ASCII words,
+   * because other letters can have several lowercase forms.
    */
   void addContentFilter() {
     query.words().stream()

@@ -48,7 +48,7 @@ public final class ChartReader implements ChartService {
   /**
    * @param levels how long the policy of its cluster keeps them
    */
-  private record Series(int id, String observer, SampleRetentionPolicy levels) {}
+  private record Series(int id, String instance, SampleRetentionPolicy levels) {}
 
   /** An incident has some ten of them. */
   private static final int MAX_EVENTS = 2_000;
@@ -93,7 +93,7 @@ public final class ChartReader implements ChartService {
       if (series.isPresent()) {
         new ChartQuery(connection, series.get().id(), to, step, withStages).read(resolution, steps);
       }
-      String sampledBy = series.map(Series::observer).orElse(null);
+      String sampledBy = series.map(Series::instance).orElse(null);
       return new Chart(node, sampledBy, resolution, from, to, step.toMillis(), steps.points());
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);

@@ -125,8 +125,9 @@ public final class EventAppender {
   }
 
   /**
-   * An observer that freezes while it holds the lock loses it: the server ends its transaction, so
-   * that the others can go on (PostgreSQL manual, idle_in_transaction_session_timeout).
+   * Takes the append lock. If an instance freezes while it holds the lock, the server ends its
+   * transaction so that the others can continue (PostgreSQL manual,
+   * idle_in_transaction_session_timeout).
    */
   static void lock(Connection connection) throws SQLException {
     Sql.call(

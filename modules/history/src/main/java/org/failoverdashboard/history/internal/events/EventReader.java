@@ -95,10 +95,10 @@ public final class EventReader {
   }
 
   /**
-   * What followed from a request, an order or an incident, newest first: also all of the incidents
-   * that an order led to.
+   * Returns the events caused by a request, an operation or an incident, newest first. They include
+   * all events of the incidents that an operation caused.
    *
-   * @param streams only of these; null for all
+   * @param streams the streams to include; null for all
    */
   List<StoredEvent> correlatedWith(
       UUID correlationId, @Nullable Set<String> streams, long position, int limit)
@@ -144,7 +144,7 @@ public final class EventReader {
         limit);
   }
 
-  /** The names of all streams, in an order that no server's collation changes. */
+  /** Returns the names of all streams, sorted independently of the server's collation. */
   List<String> streamNames() throws SQLException {
     return Sql.list(controlDatabase, STREAM_NAMES_SQL, row -> row.getString(1)).stream()
         .sorted()

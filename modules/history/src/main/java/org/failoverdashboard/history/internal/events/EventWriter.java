@@ -33,7 +33,7 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
 
   private static final int BATCH_SIZE = 500;
 
-  /** So often it is looked whether another observer stored an event. */
+  /** How often to check whether another instance has stored an event. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /** What is recorded within this time is stored together; everybody here sees it meanwhile. */

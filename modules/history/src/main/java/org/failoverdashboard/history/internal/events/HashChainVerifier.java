@@ -75,7 +75,10 @@ public final class HashChainVerifier {
         firstInvalidEvent);
   }
 
-  /** Also those of which no event is left, in an order that no server's collation changes. */
+  /**
+   * Includes streams without remaining events. The names are sorted independently of the server's
+   * collation.
+   */
   private TreeSet<String> streamNames(boolean hasAnchors) throws SQLException {
     TreeSet<String> streams = new TreeSet<>(reader.streamNames());
     if (hasAnchors) {

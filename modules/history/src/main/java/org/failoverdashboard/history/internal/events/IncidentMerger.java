@@ -191,7 +191,7 @@ final class IncidentMerger {
             incident.stream(),
             MergeEvents.TYPE,
             time.now(),
-            Actor.observer(incident.instance()),
+            Actor.instance(incident.instance()),
             incident.id(),
             reason,
             payload));

@@ -96,7 +96,7 @@ public final class JdbcEventStore implements EventStore {
       IdGenerator idGenerator,
       Time time) {
     this.controlDatabase = controlDatabase;
-    this.actor = Actor.observer(instanceName);
+    this.actor = Actor.instance(instanceName);
     this.idGenerator = idGenerator;
     this.time = time;
   }

@@ -30,7 +30,7 @@ public final class JdbcEventSubscriptions implements EventSubscriptions {
       on conflict (name) do nothing\
       """;
 
-  /** Nothing while another observer hands over. */
+  /** Returns no row while another instance is delivering this subscription's events. */
   private static final String LOCK_POSITION_SQL =
       "select position from subscription where name = ? for update skip locked";
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterViewReader {
   private static final String VIEW_TYPE_CONDITION = "type = 'cluster.view_changed'";
 
-  /** Every stream and observer, without a look at the events between. */
+  /** Lists each pair of stream and instance without scanning the events in between. */
   private static final String SERIES_CTE =
       """
       with recursive series as (
@@ -66,9 +66,9 @@ public final class ClusterViewReader {
   }
 
   /**
-   * Of each cluster and observer the last view at or before the moment.
+   * Returns the last view of each cluster and instance at or before the given time.
    *
-   * @param stream only of this one; null for all
+   * @param stream the stream to include; null for all
    */
   List<StoredEvent> lastViews(@Nullable String stream, Instant instant) throws SQLException {
     return stream == null
@@ -76,13 +76,16 @@ public final class ClusterViewReader {
         : readEvents(expandSql(SERIES_CTE + LAST_VIEWS_SQL, "stream = ?"), stream, stream, instant);
   }
 
-  /** The views of one observer between two moments, oldest first. */
+  /** Returns the views of one instance between two times, oldest first. */
   List<StoredEvent> viewsBetween(
       String stream, String instanceName, Instant from, Instant to, int limit) throws SQLException {
     return readEvents(expandSql(VIEWS_BETWEEN_SQL, "true"), stream, instanceName, from, to, limit);
   }
 
-  /** How many changes each observer saw between two moments, of all that ever had a view. */
+  /**
+   * Counts the changes that each instance saw between two times. Every instance that ever recorded
+   * a view is included.
+   */
   Map<String, Long> countChangesByInstance(String stream, Instant from, Instant to)
       throws SQLException {
     Map<String, Long> changeCounts = new HashMap<>();

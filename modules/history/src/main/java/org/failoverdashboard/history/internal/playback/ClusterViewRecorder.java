@@ -37,7 +37,7 @@ public final class ClusterViewRecorder {
     this.changes = new ViewChangeThrottle(time.nanoTime());
     this.recorder = recorder;
     this.live = live;
-    this.actor = Actor.observer(instanceName);
+    this.actor = Actor.instance(instanceName);
     this.idGenerator = idGenerator;
     this.time = time;
   }

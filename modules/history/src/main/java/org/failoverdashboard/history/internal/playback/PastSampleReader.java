@@ -65,7 +65,10 @@ public final class PastSampleReader {
     this.retentionPolicy = retentionPolicy;
   }
 
-  /** By observer and node; where there is nothing close enough there is no entry. */
+  /**
+   * Returns the metrics by instance and node. A series without a sample close to that time has no
+   * entry.
+   */
   Map<Series, SampledMetrics> metricsAt(
       Collection<PastCluster> clusters, Instant instant, Instant now) throws SQLException {
     SampleResolution level = resolutionAt(instant, now);

@@ -72,7 +72,7 @@ public final class EventRetention {
       Time time) {
     this.controlDatabase = controlDatabase;
     this.reader = new EventReader(controlDatabase);
-    this.actor = Actor.observer(instanceName);
+    this.actor = Actor.instance(instanceName);
     this.idGenerator = idGenerator;
     this.time = time;
   }

@@ -41,7 +41,7 @@ class RegionFailureDetectorTest {
     RegionMove move = loss.move();
     assertThat(move.kind()).isEqualTo(RegionMove.Kind.LOSS);
     assertThat(move.place()).isEqualTo("eu-1");
-    assertThat(move.orderedAt()).as("the first sign").isEqualTo(START_TIME);
+    assertThat(move.requestedAt()).as("the first sign").isEqualTo(START_TIME);
     assertThat(move.state()).isEqualTo(Progress.LEFT_BEHIND);
     assertThat(move.clusters())
         .extracting(Member::cluster, Member::state, Member::primary)
@@ -96,7 +96,9 @@ class RegionFailureDetectorTest {
         .isFalse();
   }
 
-  /** Patroni, or somebody, may have promoted another node, which the program adopted. */
+  /**
+   * Patroni or an operator may have promoted another node, which Failover Dashboard then adopted.
+   */
   @Test
   void dataLossIsUnknownAfterPossibleExternalPromotion() {
     Loss loss =
@@ -308,7 +310,7 @@ class RegionFailureDetectorTest {
     return with(incident, Incident::region, region);
   }
 
-  /** A drill by an order. */
+  /** Returns a drill that a user requested. */
   static Incident requestedDrill(String cluster, long rtoMs) {
     Incident.Phase requestPhase = phase(IncidentPhase.REQUESTED, START_TIME, "to see");
     return asDrill(

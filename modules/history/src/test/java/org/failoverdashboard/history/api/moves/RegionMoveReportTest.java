@@ -61,7 +61,10 @@ class RegionMoveReportTest {
     assertThat(report.lastWritableMs()).isEqualTo(60_200);
   }
 
-  /** Whoever promoted a node died before it told of that, and another observer went on. */
+  /**
+   * The instance that promoted a node crashed before it recorded the event, and another instance
+   * resumed.
+   */
   @Test
   void unmeasuredOutageIsNotCountedAsZeroDuration() {
     Incident failover = RegionFailureDetectorTest.failoverIncident("stock", "eu", 60_000, 200);

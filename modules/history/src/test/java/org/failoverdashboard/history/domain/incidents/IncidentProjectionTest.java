@@ -335,7 +335,7 @@ class IncidentProjectionTest {
     assertThat(incident().rpoBytes()).isZero();
   }
 
-  /** Told by an observer that did not see the beginning. */
+  /** Adds a phase recorded by an instance that did not see the incident begin. */
   private void addPhaseFromOtherInstance(
       IncidentPhase phase, double elapsedMs, Map<String, Object> payload) {
     DomainEvent event = events.phaseEvent(id, phase, elapsedMs, payload);

@@ -253,7 +253,7 @@ class DecisionReplayerTest {
         DomainEvent.viewStream("orders"),
         "cluster.considered",
         START_TIME.plusMillis(offsetMs),
-        Actor.observer("here"),
+        Actor.instance("here"),
         null,
         "",
         PayloadJson.read(PayloadJson.write(payload)));

@@ -13,7 +13,7 @@ final class InventoryStatesTest {
     return states;
   }
 
-  /** An event tells a latitude as Java writes it, the tables as PostgreSQL does. */
+  /** Events store a latitude in Java's number format, and the tables in PostgreSQL's. */
   @Test
   void equalNumbersInDifferentFormatsCompareEqual() {
     assertThat(statesWith("{\"latitude\": 50.0}").compare(statesWith("{\"latitude\": 50}")).first())

@@ -67,7 +67,7 @@ class PointInTimeProjectionTest {
 
     PastCluster cluster =
         projectSingle(pastView(TestViews.healthyView(), "here", QUERY_TIME.minusSeconds(3_600)));
-    assertThat(cluster.watched()).isTrue();
+    assertThat(cluster.monitored()).isTrue();
     assertThat(cluster.nodes().get(1).numbers()).isEqualTo(localMetrics);
     assertThat(cluster.nodes().get(0).numbers()).isNull();
   }
@@ -76,11 +76,11 @@ class PointInTimeProjectionTest {
   void clusterIsUnmonitoredWithoutSamplesOrChanges() {
     assertThat(
             projectSingle(pastView(TestViews.healthyView(), "here", QUERY_TIME.minusSeconds(16)))
-                .watched())
+                .monitored())
         .isFalse();
     assertThat(
             projectSingle(pastView(TestViews.healthyView(), "here", QUERY_TIME.minusSeconds(14)))
-                .watched())
+                .monitored())
         .isTrue();
   }
 
@@ -91,8 +91,8 @@ class PointInTimeProjectionTest {
         pastView(TestViews.deadPrimaryView(), "there", QUERY_TIME.minusSeconds(5));
     PastCluster localView = pastView(TestViews.healthyView(), "here", QUERY_TIME.minusSeconds(9));
 
-    assertThat(projectSingle(staleView, remoteView).observer()).isEqualTo("there");
-    assertThat(projectSingle(localView, remoteView).observer()).isEqualTo("here");
+    assertThat(projectSingle(staleView, remoteView).instance()).isEqualTo("there");
+    assertThat(projectSingle(localView, remoteView).instance()).isEqualTo("here");
   }
 
   @Test
@@ -161,7 +161,7 @@ class PointInTimeProjectionTest {
 
   private static DomainEvent event(String type, Instant occurredAt, Map<String, Object> payload) {
     return new DomainEvent(
-        new UUID(0, 1), "view:orders", type, occurredAt, Actor.observer("here"), null, "", payload);
+        new UUID(0, 1), "view:orders", type, occurredAt, Actor.instance("here"), null, "", payload);
   }
 
   private static PastNode node(

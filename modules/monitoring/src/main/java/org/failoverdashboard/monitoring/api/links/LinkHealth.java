@@ -31,7 +31,7 @@ public interface LinkHealth {
    */
   List<NetworkFault> faults(Set<FaultLocation> reported);
 
-  /** Tells why {@link #faults} no longer lists a location. Its absence alone is no recovery. */
+  /** Explains why {@link #faults} no longer lists a location. Its absence alone is no recovery. */
   RecoveryStatus recoveryStatus(FaultLocation location);
 
   /**

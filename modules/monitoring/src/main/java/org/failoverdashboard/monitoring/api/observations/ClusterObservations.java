@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param successor the node that has replaced the published primary in this term; null if none has
  * @param replaced the recorded former primaries that have not rejoined; an instance that started
  *     later may never have reached them
- * @param ledElsewhere whether another system or installation manages the cluster's failovers
+ * @param managedExternally whether another system or installation manages the cluster's failovers
  * @param verification null unless the primary's data is in doubt while clients are routed to it
  */
 public record ClusterObservations(
@@ -32,7 +32,7 @@ public record ClusterObservations(
     List<NodeObservations> nodes,
     @Nullable NodeId successor,
     Set<NodeId> replaced,
-    @JsonProperty("ledElsewhere") boolean ledElsewhere,
+    @JsonProperty("ledElsewhere") boolean managedExternally,
     List<RejoinFailure> rejoinFailures,
     @Nullable Verification verification) {
   /** How far the verification of a restarted primary is. Automatic rejoins wait for its end. */
@@ -65,16 +65,22 @@ public record ClusterObservations(
     return Objects.equals(successor, newSuccessor)
         ? this
         : new ClusterObservations(
-            cluster, nodes, newSuccessor, replaced, ledElsewhere, rejoinFailures, verification);
+            cluster,
+            nodes,
+            newSuccessor,
+            replaced,
+            managedExternally,
+            rejoinFailures,
+            verification);
   }
 
   /** Returns a copy with the given former primaries. */
   public ClusterObservations withFormerPrimaries(Set<NodeId> primaries) {
     return new ClusterObservations(
-        cluster, nodes, successor, primaries, ledElsewhere, rejoinFailures, verification);
+        cluster, nodes, successor, primaries, managedExternally, rejoinFailures, verification);
   }
 
-  /** Returns a copy with a new value of {@link #ledElsewhere}. */
+  /** Returns a copy with a new value of {@link #managedExternally}. */
   public ClusterObservations withExternalManagement(boolean external) {
     return new ClusterObservations(
         cluster, nodes, successor, replaced, external, rejoinFailures, verification);
@@ -82,14 +88,14 @@ public record ClusterObservations(
 
   public ClusterObservations withRejoinFailures(List<RejoinFailure> failures) {
     return new ClusterObservations(
-        cluster, nodes, successor, replaced, ledElsewhere, failures, verification);
+        cluster, nodes, successor, replaced, managedExternally, failures, verification);
   }
 
   public ClusterObservations withVerification(@Nullable Verification state) {
     return state == verification
         ? this
         : new ClusterObservations(
-            cluster, nodes, successor, replaced, ledElsewhere, rejoinFailures, state);
+            cluster, nodes, successor, replaced, managedExternally, rejoinFailures, state);
   }
 
   /** Returns why the primary is suspected of running on old data, if it is. */
@@ -343,7 +349,7 @@ public record ClusterObservations(
         nodes.stream().map(change).toList(),
         successor,
         replaced,
-        ledElsewhere,
+        managedExternally,
         rejoinFailures,
         verification);
   }
@@ -382,7 +388,7 @@ public record ClusterObservations(
             .toList(),
         newCluster.term() == cluster.term() ? successor : null,
         replaced,
-        ledElsewhere,
+        managedExternally,
         rejoinFailures,
         Objects.equals(newCluster.primary(), cluster.primary()) ? verification : null);
   }

@@ -110,7 +110,7 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
     WriteCheck check = primary.writes().check();
     if (check == null
         || check.isExpired(policy, nowNanos)
-        || nowNanos - check.toldNanos() > MAX_COMMIT_TIME_AGE.toNanos()) {
+        || nowNanos - check.recordedNanos() > MAX_COMMIT_TIME_AGE.toNanos()) {
       return Optional.empty();
     }
     return switch (check.result()) {

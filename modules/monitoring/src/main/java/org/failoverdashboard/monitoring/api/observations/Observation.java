@@ -9,7 +9,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 /**
  * The timestamped result of one probe of one node.
  *
- * @param observer the name of the instance that probed
+ * @param instance the name of the instance that probed
  * @param at the time on that instance's wall clock
  * @param atNanos when the probe started or the connection was lost, on the monotonic clock; the
  *     result was true at this time or later
@@ -17,7 +17,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  */
 public record Observation(
     NodeId node,
-    @JsonProperty("observer") String observer,
+    @JsonProperty("observer") String instance,
     Instant at,
     long atNanos,
     ProbeResult result) {
@@ -43,6 +43,6 @@ public record Observation(
 
   /** Returns a copy with the given state. */
   Observation withState(ServerState state) {
-    return new Observation(node, observer, at, atNanos, new ProbeResult.Answered(state));
+    return new Observation(node, instance, at, atNanos, new ProbeResult.Answered(state));
   }
 }

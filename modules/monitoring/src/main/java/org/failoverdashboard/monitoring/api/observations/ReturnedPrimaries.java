@@ -29,7 +29,7 @@ public final class ReturnedPrimaries {
     return primary != null
         && !writers.isEmpty()
         && !observations.cluster().paused()
-        && !observations.ledElsewhere()
+        && !observations.managedExternally()
         && observations.others().stream()
             .noneMatch(node -> SuccessorDetector.mayAcceptWrites(observations, node))
         && writers.stream()

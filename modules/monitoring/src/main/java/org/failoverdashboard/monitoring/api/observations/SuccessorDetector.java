@@ -229,7 +229,7 @@ public final class SuccessorDetector {
   /** An external failover manager has already accepted any data loss. */
   private static boolean isExternallyPromotedLeader(
       ClusterObservations observations, NodeObservations writer) {
-    return observations.ledElsewhere()
+    return observations.managedExternally()
         && promotedAfterPrimaryLoss(observations, writer)
         && allExternallyPromoted(observations).anyMatch(writer::equals);
   }

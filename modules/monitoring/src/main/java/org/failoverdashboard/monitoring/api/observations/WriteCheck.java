@@ -7,9 +7,9 @@ import org.failoverdashboard.regions.api.policy.Policy;
 /**
  * The result of the latest test write on a primary.
  *
- * @param toldNanos when the result was recorded, on this instance's monotonic clock
+ * @param recordedNanos when the result was recorded, on this instance's monotonic clock
  */
-public record WriteCheck(@JsonProperty("toldNanos") long toldNanos, Result result) {
+public record WriteCheck(@JsonProperty("toldNanos") long recordedNanos, Result result) {
 
   /** The outcome of a test write. */
   public sealed interface Result {}
@@ -59,6 +59,6 @@ public record WriteCheck(@JsonProperty("toldNanos") long toldNanos, Result resul
       return true;
     }
     Duration maxCheckAge = policy.writeProbeInterval().plus(policy.writeStallLimit());
-    return nowNanos - toldNanos > 2 * maxCheckAge.toNanos();
+    return nowNanos - recordedNanos > 2 * maxCheckAge.toNanos();
   }
 }

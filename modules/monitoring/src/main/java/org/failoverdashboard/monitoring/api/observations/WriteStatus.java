@@ -61,7 +61,7 @@ public record WriteStatus(
                 && waitingSinceNanos == null
                 && latestCheck != null
                 && latestCheck.result() instanceof WriteCheck.Accepted
-            ? Long.valueOf(latestCheck.toldNanos())
+            ? Long.valueOf(latestCheck.recordedNanos())
             : committingSinceNanos;
     return new WriteStatus(
         latestCheck,

@@ -10,14 +10,14 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 /**
  * Another instance's reported view of a cluster. No failover decision uses it.
  *
- * @param observer the instance's name
+ * @param instance the instance's name
  * @param name the cluster's name
  * @param evidence the observations behind its diagnosis
  * @param unusable the nodes that it cannot probe
  * @param age the time since the report arrived
  */
 public record PeerView(
-    String observer,
+    String instance,
     ClusterId cluster,
     String name,
     long term,

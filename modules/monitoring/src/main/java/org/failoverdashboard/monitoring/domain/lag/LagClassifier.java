@@ -96,7 +96,7 @@ final class LagClassifier {
 
   /**
    * One process receives, writes and flushes WAL. A slow disk therefore leaves the WAL on the
-   * primary just as a slow network does, and only the receiver's wait events tell them apart.
+   * primary just as a slow network does, and only the receiver's wait events distinguish them.
    */
   private static Explanation explainTransferLag(LagEvidence evidence) {
     LagSample latestSample = evidence.latest();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one probe shows of a standby's lag.
  *
- * @param hold what is holding replay back, as far as the probe can tell
+ * @param hold what is holding replay back, as far as the probe can determine
  * @param hasSender whether the stages include the report of a WAL sender
  * @param laggingUpstream the standby that it streams from, if that lacks most of the missing WAL
  *     too

@@ -58,7 +58,7 @@ final class CommitSampler {
       double probePausedMs =
           pauses.millisWithin(InstancePauses.Span.startingAt(probe.atNanos(), roundTrip));
       if (probePausedMs <= ms / 2) {
-        window.add(ms, InstancePauses.Span.endingAt(check.toldNanos(), took));
+        window.add(ms, InstancePauses.Span.endingAt(check.recordedNanos(), took));
       }
     } else {
       window.add(ms, null);

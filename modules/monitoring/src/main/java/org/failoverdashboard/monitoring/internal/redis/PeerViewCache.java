@@ -22,7 +22,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 final class PeerViewCache implements PeerViews {
   private static final Logger LOG = System.getLogger(PeerViewCache.class.getName());
 
-  private record Source(String observer, ClusterId cluster) {}
+  private record Source(String instance, ClusterId cluster) {}
 
   private record Heard(PeerView sight, long atNanos) {}
 
@@ -45,7 +45,7 @@ final class PeerViewCache implements PeerViews {
   void onMessage(String message) {
     try {
       PeerView peerView = SharedViewMessage.parsePeerView(message);
-      if (!peerView.observer().equals(instanceName)) {
+      if (!peerView.instance().equals(instanceName)) {
         storeView(peerView);
       }
     } catch (RuntimeException parseFailure) {
@@ -59,14 +59,14 @@ final class PeerViewCache implements PeerViews {
     heard.values().removeIf(it -> now - it.atNanos() > RedisKeyLayout.TIME_TO_LIVE.toNanos());
     return heard.values().stream()
         .map(it -> withAge(it.sight(), Duration.ofNanos(now - it.atNanos())))
-        .sorted(Comparator.comparing(PeerView::observer).thenComparing(PeerView::name))
+        .sorted(Comparator.comparing(PeerView::instance).thenComparing(PeerView::name))
         .toList();
   }
 
   private void storeView(PeerView peerView) {
     Heard previousEntry =
         heard.put(
-            new Source(peerView.observer(), peerView.cluster()),
+            new Source(peerView.instance(), peerView.cluster()),
             new Heard(peerView, time.nanoTime()));
     if (previousEntry == null || !previousEntry.sight().hasSameState(peerView)) {
       onChange.accept(peerView);
@@ -75,7 +75,7 @@ final class PeerViewCache implements PeerViews {
 
   private static PeerView withAge(PeerView peerView, Duration age) {
     return new PeerView(
-        peerView.observer(),
+        peerView.instance(),
         peerView.cluster(),
         peerView.name(),
         peerView.term(),

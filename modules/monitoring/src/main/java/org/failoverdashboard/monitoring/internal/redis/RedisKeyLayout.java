@@ -14,7 +14,7 @@ import org.redisson.api.RedissonClient;
  * Defines the Redis keys and topics of the live state, and writes to them.
  *
  * <ul>
- *   <li>{@code failover:view:{cluster}:observer}: the latest {@link SharedViewMessage}, which
+ *   <li>{@code failover:view:{cluster}:INSTANCE}: the latest {@link SharedViewMessage}, which
  *       expires unless its instance renews it;
  *   <li>{@code failover:observers:{cluster}}: the instances that monitor the cluster, scored by
  *       their last write in epoch milliseconds;
@@ -63,8 +63,8 @@ final class RedisKeyLayout {
     ClusterId cluster = document.view().id();
     String json = document.toJson();
     var _ =
-        batch.<String>getBucket(viewKey(cluster, document.observer())).setAsync(json, TIME_TO_LIVE);
-    addInstance(batch, cluster, document.observer(), document.at());
+        batch.<String>getBucket(viewKey(cluster, document.instance())).setAsync(json, TIME_TO_LIVE);
+    addInstance(batch, cluster, document.instance(), document.at());
     var _ = batch.getTopic(CHANGES_TOPIC).publishAsync(json);
   }
 

@@ -34,7 +34,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * @param at when it was written, on the instance's wall clock
  */
 record SharedViewMessage(
-    @JsonProperty("observer") String observer,
+    @JsonProperty("observer") String instance,
     Instant at,
     ClusterView view,
     List<Unusable> unusable) {

@@ -58,7 +58,7 @@ final class RunningSimulations implements FaultSimulationService {
       Inventory inventory,
       Consumer<DomainEvent> events,
       Runnable changed,
-      String observer,
+      String instance,
       IdGenerator ids,
       Time time) {}
 
@@ -161,7 +161,7 @@ final class RunningSimulations implements FaultSimulationService {
       if (dependencies.control().migrated()) {
         store
             .endExpired()
-            .forEach(it -> finish(it, Actor.observer(dependencies.observer()), "expired"));
+            .forEach(it -> finish(it, Actor.instance(dependencies.instance()), "expired"));
         replaceRunning(store.findRunning());
       }
     } catch (SQLException failure) {

@@ -26,7 +26,7 @@ class PeerViewCacheTest {
     cache.onMessage(messageFrom("two"));
 
     PeerView peerView = cache.all().getFirst();
-    assertThat(peerView.observer()).isEqualTo("two");
+    assertThat(peerView.instance()).isEqualTo("two");
     assertThat(peerView.name()).isEqualTo("orders");
     assertThat(peerView.diagnosis()).isEqualTo(observationScenario.diagnosis().kind());
     assertThat(peerView.unusable()).hasSize(1);

@@ -84,7 +84,7 @@ class RunningSimulationsIT {
     assertThat(events)
         .extracting(DomainEvent::type)
         .containsExactly("simulation.started", "simulation.ended");
-    assertThat(events.getLast().actor()).isEqualTo(Actor.observer("here"));
+    assertThat(events.getLast().actor()).isEqualTo(Actor.instance("here"));
   }
 
   @Test

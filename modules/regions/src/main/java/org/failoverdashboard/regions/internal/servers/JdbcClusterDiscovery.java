@@ -120,16 +120,16 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
 
   /** Without {@code pg_monitor}, every server appears to have no standbys. */
   private static boolean seesStandbys(FirstAnswer answer) {
-    return answer.rights().stream()
+    return answer.privileges().stream()
         .allMatch(privilege -> privilege.given() || !privilege.right().equals("watch"));
   }
 
-  private record FirstAnswer(ServerFacts facts, List<NodePrivilege> rights) {}
+  private record FirstAnswer(ServerFacts facts, List<NodePrivilege> privileges) {}
 
   /** Checks only the first server, because roles are replicated. */
   private static Optional<String> describeMissingPrivileges(FirstAnswer answer) {
     List<NodePrivilege> missingPrivileges =
-        answer.rights().stream()
+        answer.privileges().stream()
             .filter(
                 privilege -> !privilege.given() && !OPTIONAL_PRIVILEGES.contains(privilege.right()))
             .toList();

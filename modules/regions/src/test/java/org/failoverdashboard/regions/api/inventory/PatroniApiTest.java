@@ -34,7 +34,7 @@ class PatroniApiTest {
     assertThat(List.of("pg_1", "pg.1")).noneMatch(api::isValidHost);
   }
 
-  /** Nobody has to escape what a password may hold. */
+  /** Special characters in a password need no escaping. */
   @Test
   void keepsPasswordVerbatimAndNeverDisplaysIt() {
     PatroniApi api = PatroniApi.parse("http://op:a:b@c/%d?@{host}:8008/").orElseThrow();
@@ -44,7 +44,7 @@ class PatroniApiTest {
     assertThat(PatroniApi.parse(api.displayAddress())).contains(api.with(null));
   }
 
-  /** Whoever may declare a node would be told the password otherwise. */
+  /** Otherwise any user who may add a node could obtain the password. */
   @Test
   void passwordAppliesOnlyToItsOriginalHosts() {
     PatroniApi api =

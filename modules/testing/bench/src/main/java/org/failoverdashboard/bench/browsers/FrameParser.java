@@ -12,7 +12,7 @@ final class FrameParser {
   private static final int OPCODE_BINARY = 2;
   private static final int OPCODE_CLOSE = 8;
 
-  /** Who is told of each frame. */
+  /** Receives each parsed frame. */
   interface Sink {
     /** The bytes are valid during the call only. */
     void text(byte[] bytes, int from, int length);
@@ -21,9 +21,9 @@ final class FrameParser {
     void binary(byte[] bytes, int from, int length);
 
     /**
-     * The other side ends it.
+     * Called when the peer closes the connection.
      *
-     * @param reason the code and the reason, as far as they are told
+     * @param reason the close code and reason, if present
      */
     void closed(String reason);
   }

@@ -12,10 +12,8 @@ import java.util.Set;
 /**
  * One pushed message.
  *
- * @param atMicros when what it tells was committed in the instance, in µs since 1970
+ * @param atMicros when its content was committed in the instance, in µs since 1970
  * @param parts for a snapshot, the number of messages that complete it
- * @param json the whole message. Cached JSON trees would make garbage collection pause the load
- *     generator, which would count as latency
  */
 record ReceivedPush(String type, long seq, long atMicros, int parts) {
   private static final Set<String> UNNUMBERED_TYPES = Set.of("pulse", "numbers", "resumed", "part");

@@ -20,7 +20,7 @@ import org.failoverdashboard.bench.campaign.RoundPlan.Target;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.launcher.CommandContext;
 
-/** Carries out the plan of one round. */
+/** Executes the plan of one round. */
 final class FaultInjector {
   private static final Duration PREDICTION_LIMIT = Duration.ofSeconds(45);
 

@@ -128,7 +128,7 @@ final class HistoryTrial {
         DomainEvent.clusterStream("cluster-" + random.nextInt(STREAM_COUNT)),
         "node.changed",
         commandContext.time().now(),
-        Actor.observer("bench"),
+        Actor.instance("bench"),
         null,
         "The node answers again after a silence of 812 ms",
         Map.of(

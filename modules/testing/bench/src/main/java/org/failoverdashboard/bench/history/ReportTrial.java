@@ -114,7 +114,7 @@ final class ReportTrial {
         DomainEvent.clusterStream(cluster.name()),
         type,
         occurredAt,
-        Actor.observer("bench"),
+        Actor.instance("bench"),
         incidentId,
         "The primary does not answer, and no standby hears it",
         Map.of(
@@ -151,7 +151,7 @@ final class ReportTrial {
     return new Cluster(id, "reported", Policy.DEFAULT, nodes, 1, nodes.getFirst().id(), false, 1);
   }
 
-  /** An inventory of one cluster that nobody watches: what a report asks it for is which nodes. */
+  /** An inventory of one unmonitored cluster. A report uses it only to list the nodes. */
   private record OneCluster(Cluster cluster) implements Inventory {
     @Override
     public List<Region> regions() {

@@ -32,7 +32,7 @@ final class RestLoad {
   private final AtomicLong failureCount = new AtomicLong();
 
   RestLoad(BrowserSession session, CommandContext commandContext) {
-    // How many HttpURLConnection keeps open: 5, unless told.
+    // HttpURLConnection keeps only 5 connections open by default.
     System.setProperty("http.maxConnections", Integer.toString(CONNECTION_COUNT));
     this.session = session;
     this.commandContext = commandContext;
@@ -65,9 +65,9 @@ final class RestLoad {
   }
 
   /**
-   * What is asked, and when.
+   * The requests and their schedule.
    *
-   * @param next the number of the request that nobody has taken yet
+   * @param next the number of the next unclaimed request
    */
   private record Plan(
       List<String> paths, int perSecond, long count, long startNanos, AtomicLong next) {

@@ -242,7 +242,7 @@ public final class ThreeRegionsBench {
   }
 
   /**
-   * The instance beside the control primary tends to win the lease, so it is suspended until
+   * The instance beside the control primary usually wins the lease, so it is suspended until
    * another one leads.
    */
   private void isolateLeader() {

@@ -185,7 +185,7 @@ final class FakePostgresEventLoop implements AutoCloseable {
     }
   }
 
-  /** Returns when nobody listens any more. */
+  /** Returns after the listening sockets are closed. */
   @Override
   public void close() {
     if (stopped) {

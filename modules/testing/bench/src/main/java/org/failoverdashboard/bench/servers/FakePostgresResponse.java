@@ -109,8 +109,8 @@ record FakePostgresResponse(
           List.of(nullColumn(TEXT), nullColumn(BOOL), nullColumn(TEXT), nullColumn(INT4)));
 
   /**
-   * {@code PrivilegeQueries}: the user, whether ALTER SYSTEM is allowed, and at most so many
-   * rights.
+   * The response to {@code PrivilegeQueries} has the user, whether ALTER SYSTEM is allowed, and at
+   * most this many privileges.
    */
   private static final int PRIVILEGE_COUNT = 32;
 

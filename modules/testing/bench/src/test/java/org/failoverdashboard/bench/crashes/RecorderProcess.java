@@ -68,7 +68,7 @@ public final class RecorderProcess {
     for (Thread thread : threads) {
       thread.join();
     }
-    // Whoever ends may leave the rest in the journal; here all of it is to be counted.
+    // A stopping process may leave events in the journal. Drain it so that all are counted.
     while (recorder.backlog().status().waiting() > 0) {
       time.sleep(POLL_INTERVAL);
     }

@@ -75,7 +75,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
     return decision.outcome() == DecisionOutcome.SWITCH_OVER ? decision.subject() : null;
   }
 
-  /** What was ordered and nobody has begun. */
+  /** Returns the requested operations that have not started. */
   public List<PendingOperation> waiting(ControlTables tables) {
     return tables.pendingOperations().stream()
         .filter(operation -> find(tables, operation.id()).isEmpty())
@@ -122,7 +122,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
     return true;
   }
 
-  public boolean intendCut(
+  public boolean intendDetach(
       ControlTables tables, FailoverClaim claim, Map<Node, String> upstreams, String holder) {
     FailoverRow row = findRunningFailover(tables, claim, holder).orElse(null);
     if (row == null) {
@@ -139,7 +139,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
 
   public boolean publish(
       ControlTables tables, FailoverClaim claim, Node primary, boolean lossless, String holder) {
-    Cluster now = tables.cluster(claim.electorate().cluster().id());
+    Cluster now = tables.cluster(claim.topology().cluster().id());
     FailoverRow failover = findRunningFailover(tables, claim, holder).orElse(null);
     if (failover == null || now.term() != claim.term()) {
       return false;
@@ -159,7 +159,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
       return false;
     }
     row.end(endState, tables.now());
-    books.ended(claim.electorate().cluster(), claim.term(), endState);
+    books.ended(claim.topology().cluster(), claim.term(), endState);
     return true;
   }
 
@@ -226,7 +226,10 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
     return true;
   }
 
-  /** Whether that primary was replaced while that standby was away, which nobody turned since. */
+  /**
+   * Whether that primary was replaced while the standby was unavailable, and the standby has not
+   * been repointed since.
+   */
   public boolean missedReplacement(
       ControlTables tables, ClusterId cluster, NodeId replacedPrimary, NodeId standby) {
 
@@ -315,7 +318,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
         .collect(Collectors.toSet());
   }
 
-  /** Those that have begun and not ended, to be carried on under that token. */
+  /** Returns the unfinished failovers, to be resumed with this token. */
   public List<FailoverClaim> running(ControlTables tables, long token) {
     return tables.failovers().stream()
         .filter(FailoverRow::isRunning)
@@ -451,7 +454,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
     return tables.failovers().stream().filter(row -> row.id.equals(id)).findFirst();
   }
 
-  /** Who is told of every change of the records: the world, which keeps the books. */
+  /** Receives every change to the control database, so that the simulation can track it. */
   public interface Books {
     /** A failover exists from now on. */
     void claimed(

@@ -33,7 +33,7 @@ public final class ControlTables {
 
   private record Order(PendingOperation ordered, long expiresAt) {}
 
-  /** An observer that has not said for so long that it runs is silent. */
+  /** An instance counts as unresponsive after this long without a heartbeat. */
   private static final Duration INSTANCE_TIMEOUT = Duration.ofSeconds(3);
 
   private record Present(String region, long at) {}
@@ -151,12 +151,12 @@ public final class ControlTables {
   }
 
   boolean hasIntent(ClusterId cluster, FailoverStep step, NodeId node) {
-    // Whoever is pointed to the primary may get back what it had.
+    // An intent to repoint a standby also permits restoring its previous upstream.
     FailoverStep recordedStep = step == FailoverStep.RESTORE ? FailoverStep.REPOINT : step;
     return corrections.contains(new Correction(cluster, recordedStep, node));
   }
 
-  /** An observer says that it runs, and where; it is told who else has said so. */
+  /** Records an instance's heartbeat and region, and returns all known instances. */
   public List<SnapshotFactory.KnownInstance> runs(String instanceName, String region) {
     instances.put(instanceName, new Present(region, now()));
     return instances.entrySet().stream()
@@ -180,7 +180,7 @@ public final class ControlTables {
     return List.copyOf(incidents.values());
   }
 
-  /** Of which clusters another observer has lately lost the primary. */
+  /** Returns the clusters whose primary another instance has recently suspected. */
   public Set<ClusterId> suspectedByOthersThan(String instanceName) {
     Set<ClusterId> suspectedClusters = new LinkedHashSet<>();
     votesByCluster.forEach((cluster, cast) -> {
@@ -192,7 +192,7 @@ public final class ControlTables {
   }
 
   private boolean isSuspicionFromOther(Cast cast, String instanceName) {
-    return !cast.vote().observer().equals(instanceName)
+    return !cast.vote().instance().equals(instanceName)
         && cast.at() > now() - MAX_VOTE_AGE.toNanos()
         && cast.vote().diagnosis().primaryLost();
   }
@@ -217,7 +217,7 @@ public final class ControlTables {
     private long leaseToken;
     private long expiresAt = Long.MIN_VALUE;
 
-    /** The token of whoever may lead now; 0 when it is another. */
+    /** Returns the requester's lease token, or 0 if another instance holds the lease. */
     long renew(String requester, Duration ttl, long now) {
       boolean leaseActive = expiresAt > now;
       if (leaseActive && !leaseHolder.equals(requester)) {

@@ -60,7 +60,7 @@ public final class SimulatedControlDatabase {
     return write(caller, update, QUERY_TIMEOUT);
   }
 
-  /** Writes for whoever does not wait so long. */
+  /** Writes with a timeout chosen by the caller. */
   public <T> T write(SimulatedProcess caller, Function<ControlTables, T> update, Duration timeout)
       throws SimulatedDatabaseException, InterruptedException {
     return execute(caller, true, update, timeout);

@@ -41,7 +41,7 @@ final class Connections {
     this.servers = servers;
   }
 
-  /** The connection is thrown away when the work fails. */
+  /** The connection is discarded if the work fails. */
   <T> T withSession(Node node, Duration timeout, Work<T> work)
       throws NodeException, InterruptedException {
     Slot slot = slots.computeIfAbsent(node.name(), name -> new Slot());
@@ -61,7 +61,7 @@ final class Connections {
     }
   }
 
-  /** A connection of its own for whoever asks. */
+  /** Opens a dedicated connection for the caller. */
   ServerSession open(Node node) throws NodeException, InterruptedException {
     return ServerSession.open(process, network, requireServer(node), CONNECT_TIMEOUT);
   }

@@ -17,7 +17,7 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 /** Disables one safety mechanism, to verify that the simulation detects the resulting violation. */
 public enum DisabledSafeguard {
   NONE,
-  /** A primary that only observers have lost is called dead. */
+  /** A primary that is unreachable only from the instances is declared dead. */
   WITNESSES_IGNORED(Kind.PRIMARY_UNREACHABLE),
   /** One that is full, starting, or refuses our password is called dead. */
   REJECTION_IS_DEATH(Kind.PRIMARY_REJECTING),
@@ -25,9 +25,9 @@ public enum DisabledSafeguard {
   STALLED_WRITES_ARE_DEATH(Kind.WRITES_STALLED),
   /** One whose commits wait for its standbys is called dead. */
   STALLED_COMMITS_ARE_DEATH(Kind.COMMITS_STALLED),
-  /** Whoever is suspected is taken for dead. */
+  /** A suspected primary is declared dead. */
   SUSPICION_IS_PROOF(Kind.PRIMARY_UNREACHABLE, Kind.PRIMARY_SUSPECTED),
-  /** Nobody looks whether the lease is still held. */
+  /** The lease token is not checked. */
   TOKEN_IGNORED,
   /** A failover may begin although one has begun. */
   TERM_NOT_COMPARED,
@@ -49,9 +49,9 @@ public enum DisabledSafeguard {
   FENCE_SKIPPED,
   /** In a switchover the primary keeps its writers. */
   QUIESCE_SKIPPED,
-  /** A fence is a default that whoever insists does not heed. */
+  /** The fence only sets a read-only default, which a client can override. */
   FENCE_FOR_THE_OBEDIENT,
-  /** Every later timeline is said to go on from all that there was. */
+  /** Every later timeline is assumed to contain all earlier WAL. */
   HISTORIES_INVENTED,
   /** A standby is assumed to replay the timeline that it has requested. */
   TIMELINE_PROOF_SKIPPED;
@@ -69,14 +69,14 @@ public enum DisabledSafeguard {
     this.clusterTransform = clusterTransform;
   }
 
-  /** What the observer makes of a cluster. */
+  /** Returns the diagnosis as the instance sees it. */
   Diagnosis applyTo(Diagnosis diagnosis) {
     return kindsTreatedAsDead.contains(diagnosis.kind())
         ? new Diagnosis(Kind.PRIMARY_DEAD, diagnosis.primary(), diagnosis.evidence())
         : diagnosis;
   }
 
-  /** The history of a timeline as the observer reads it. */
+  /** Returns the timeline history as the instance reads it. */
   String applyTo(String history) {
     return this == HISTORIES_INVENTED ? history.replaceAll("\\t\\S+\\t", "\tFFFF/0\t") : history;
   }
@@ -101,7 +101,7 @@ public enum DisabledSafeguard {
     return result;
   }
 
-  /** The inventory as the observer reads it. */
+  /** Returns the cluster's inventory entry as the instance reads it. */
   Cluster applyTo(Cluster cluster) {
     return clusterTransform.apply(cluster);
   }

@@ -36,7 +36,7 @@ public record InstanceEnvironment(
     BooleanSupplier ordering,
     DisabledSafeguard sabotage) {
 
-  /** Who is told of every effect in the moment in which a server takes it. */
+  /** Receives each side effect at the moment that a server applies it. */
   public interface Effects {
     void taken(FailoverStep step, SimulatedServer server);
 

@@ -8,9 +8,9 @@ import org.failoverdashboard.regions.api.policy.PolicyField;
 public final class Policies {
   private Policies() {}
 
-  public static Policy of(int observersRequired, long maxLossBytes, Duration coolDown) {
+  public static Policy of(int requiredVotes, long maxLossBytes, Duration coolDown) {
     return Policy.FASTEST
-        .with(PolicyField.OBSERVERS_REQUIRED, observersRequired)
+        .with(PolicyField.OBSERVERS_REQUIRED, requiredVotes)
         .with(PolicyField.MAX_LOSS_BYTES, maxLossBytes)
         .with(PolicyField.COOL_DOWN_MS, coolDown)
         .with(PolicyField.WARM_UP_MS, 2_000);

@@ -184,7 +184,8 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
       throws FailoverLogException {
     update(
-        tables -> sql.intendCut(tables, claim, upstreams, leaseHolder), FailoverLog.WRITE_TIMEOUT);
+        tables -> sql.intendDetach(tables, claim, upstreams, leaseHolder),
+        FailoverLog.WRITE_TIMEOUT);
   }
 
   @Override
@@ -196,7 +197,7 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   public void publish(FailoverClaim claim, Node primary, boolean lossless)
       throws FailoverLogException {
     update(tables -> sql.publish(tables, claim, primary, lossless, leaseHolder));
-    published.now(claim.electorate().cluster().id(), claim.term(), primary.id());
+    published.now(claim.topology().cluster().id(), claim.term(), primary.id());
   }
 
   @Override
@@ -209,7 +210,7 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
     update(tables -> sql.end(tables, claim, "ABANDONED", leaseHolder));
     if (claim.target() != null) {
       try {
-        Cluster current = read(tables -> tables.cluster(claim.electorate().cluster().id()));
+        Cluster current = read(tables -> tables.cluster(claim.topology().cluster().id()));
         published.now(current.id(), current.term(), Objects.requireNonNull(current.primary()));
       } catch (FailoverLogException _) {
         // As in production, the periodic refresh follows.

@@ -105,7 +105,7 @@ public final class SimulatedInstance {
             environment::regions,
             lease,
             emitter,
-            Actor.observer(process.name()),
+            Actor.instance(process.name()),
             process.time());
     this.snapshotFactory =
         new SnapshotFactory(
@@ -259,7 +259,7 @@ public final class SimulatedInstance {
     tryQuery(() -> {
       String region = environment.places().get(process.name());
       if (region != null) {
-        snapshotFactory.observers(
+        snapshotFactory.instances(
             environment.control().write(process, tables -> tables.runs(process.name(), region)));
       }
       workDispatcher.read(new Heirs());
@@ -341,7 +341,7 @@ public final class SimulatedInstance {
     }
   }
 
-  /** How it stands with the control database, as one observer knows it. */
+  /** The status of the control database, as one instance sees it. */
   private static final class ControlStatus implements ControlDatabase {
     private Status status = new Status(State.READY, "it answers");
 
@@ -361,7 +361,7 @@ public final class SimulatedInstance {
     }
   }
 
-  /** Leadership among observers: a row of the control database that its holder renews. */
+  /** The leader lease: a row in the control database that its holder renews. */
   private static final class SimulatedLease extends LocalLeaseState {
     private final SimulatedControlDatabase control;
     private final SimulatedProcess process;
@@ -381,7 +381,7 @@ public final class SimulatedInstance {
     }
   }
 
-  /** The inventory as one observer last read it. */
+  /** The inventory as one instance last read it. */
   private static final class Memory {
     private final Map<ClusterId, Cluster> clusters = new LinkedHashMap<>();
     private final Consumer<Cluster> onChange;

@@ -44,7 +44,7 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
   private final Map<ClusterId, ClusterMonitor> monitors = new LinkedHashMap<>();
 
   /**
-   * @param observationListener is told of everything new
+   * @param observationListener receives each new observation
    */
   SimulatedMonitoringService(
       SimulatedProcess process,

@@ -74,7 +74,7 @@ public final class Fiber {
     }
   }
 
-  /** A ticket for one wait: whoever comes later with it finds the fiber gone. */
+  /** Returns a ticket for one wait. A wake-up with an outdated ticket is ignored. */
   long newTicket() {
     return ++currentTicket;
   }

@@ -24,7 +24,7 @@ public final class SimulatedProcess {
   private Runnable beforeCall = () -> {};
 
   /**
-   * @param failureHandler is told of a fiber that ended by an exception nobody expects
+   * @param failureHandler is called when a fiber ends with an unexpected exception
    */
   public SimulatedProcess(
       String name, Scheduler scheduler, BiConsumer<String, Throwable> failureHandler) {

@@ -9,7 +9,9 @@ public final class AlteredSettings {
   private SynchronousNames synchronous = SynchronousNames.NONE;
   private @Nullable String receiverTimeout;
 
-  /** For whom its writers were taken away, and what commits waited for before. */
+  /**
+   * The identifier with which the primary was quiesced, and its previous synchronous standby names.
+   */
   private record Quiesced(String whom, SynchronousNames instead) {}
 
   private @Nullable Quiesced quiesced;
@@ -28,7 +30,7 @@ public final class AlteredSettings {
     return synchronous;
   }
 
-  /** {@code wal_receiver_timeout} as written; null when nobody set it. */
+  /** Returns {@code wal_receiver_timeout} as written, or null if it is not set. */
   public @Nullable String receiverTimeout() {
     return receiverTimeout;
   }

@@ -24,9 +24,9 @@ public final class PendingCommits {
   }
 
   /**
-   * @param forceWrite it sets its transactions to read-write, whatever the default is
-   * @param callback true when it is acknowledged; false when the client is told that it failed,
-   *     which says nothing of whether it is in the log
+   * @param forceWrite whether the client overrides the read-only default
+   * @param callback receives true when the commit is acknowledged, and false when it fails. A
+   *     failed commit may still be in the WAL
    */
   public void commit(String label, boolean forceWrite, Consumer<Boolean> callback) {
     if (takeAllConnections()

@@ -14,7 +14,7 @@ final class SimulatedProbeRow {
 
   private SimulatedProbeRow() {}
 
-  /** As it is now; whoever asked adds how long the answer took. */
+  /** Captures the server's current state. The caller supplies the response time. */
   static Function<Duration, ServerState> capture(SimulatedServer server, long now) {
     boolean standby = server.standby();
     RecoveryReading reading = RecoveryReading.of(server);

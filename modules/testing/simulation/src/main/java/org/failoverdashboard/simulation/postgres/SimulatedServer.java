@@ -160,7 +160,7 @@ public final class SimulatedServer {
     return wal.endLsn();
   }
 
-  /** Tells its lives apart: whoever is connected to an earlier one is connected no more. */
+  /** Distinguishes the runs of this server. Connections to an earlier generation are closed. */
   public int generation() {
     return generation;
   }
@@ -298,7 +298,7 @@ public final class SimulatedServer {
     clearConnections();
   }
 
-  /** The host loses its power: nobody is told anything. */
+  /** Simulates a power loss. Peers are not notified that their connections have closed. */
   public void powerOff() {
     stop(Life.DARK);
     network.forgetHeldBy(name);
@@ -517,7 +517,10 @@ public final class SimulatedServer {
     start(Duration.ofMillis(300));
   }
 
-  /** On its host an operator makes a standby of it that streams from nobody; its history stays. */
+  /**
+   * Restarts the server as a standby without an upstream, as an operator would. It keeps its
+   * timeline history.
+   */
   public void restartAsStandby() {
     kill();
     startup.reset();

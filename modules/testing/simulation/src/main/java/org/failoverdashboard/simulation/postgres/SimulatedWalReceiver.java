@@ -257,7 +257,7 @@ public final class SimulatedWalReceiver {
     }
   }
 
-  /** Ends the stream, if there is one; the other side is told. */
+  /** Ends the stream, if any, and notifies the sender. */
   void stop() {
     ReplicationConnection closedConnection = connection;
     clearConnection();
@@ -277,7 +277,7 @@ public final class SimulatedWalReceiver {
     latestAttemptId++;
   }
 
-  /** Asks for a sign of life after half of its timeout, and gives up after all of it. */
+  /** Requests a keepalive after half of the timeout, and disconnects after the full timeout. */
   void tick() {
     restartIfDue();
     ReplicationConnection now = connection;

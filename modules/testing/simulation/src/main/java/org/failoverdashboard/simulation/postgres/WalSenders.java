@@ -90,7 +90,7 @@ public final class WalSenders {
     }
   }
 
-  /** Also what the receiver has already, when it asks for a sign of life. */
+  /** Responds to the receiver's keepalive request, even if there is no new WAL. */
   void sendKeepalive(ReplicationConnection connection) {
     if (connections.contains(connection)) {
       connection.sendToReceiver(receiver -> receiver.onMessage(connection));

@@ -148,8 +148,8 @@ enum Fault {
   }),
 
   /**
-   * Another history than the cluster's, on a later timeline. To restore a server takes minutes:
-   * nobody gives the standby that is just being promoted other data.
+   * Restores a standby with a different history, on a later timeline. A restore takes minutes, so
+   * it never affects a standby that is being promoted.
    */
   RESTORED((simulationRun, about) -> {
     if (simulationRun.server(about.node()).standby()
@@ -231,7 +231,7 @@ enum Fault {
       ClusterSpec spec,
       String node,
       String other,
-      int observer,
+      int instance,
       boolean bothWays,
       Duration lasts,
       Duration recovery,
@@ -248,7 +248,7 @@ enum Fault {
           spec,
           node,
           otherNode.equals(node) ? names.getLast() : otherNode,
-          random.nextInt(draw.observers()),
+          random.nextInt(draw.instances()),
           random.nextBoolean(),
           Duration.ofMillis(
               random.nextInt(4) == 0 ? random.nextInt(30_000) : random.nextInt(6_000)),
@@ -258,7 +258,7 @@ enum Fault {
     }
 
     InstanceHost instanceHost(SimulationRun simulationRun) {
-      return simulationRun.machines().get(observer);
+      return simulationRun.machines().get(instance);
     }
 
     List<SimulatedServer> servers(SimulationRun simulationRun) {
@@ -334,7 +334,7 @@ enum Fault {
   }
 
   /** From what faults may choose. */
-  record Draw(List<ClusterSpec> clusters, int observers) {
+  record Draw(List<ClusterSpec> clusters, int instances) {
     ClusterSpec randomCluster(SplittableRandom random) {
       return clusters.get(random.nextInt(clusters.size()));
     }

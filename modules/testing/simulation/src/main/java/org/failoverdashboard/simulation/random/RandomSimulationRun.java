@@ -89,7 +89,7 @@ public final class RandomSimulationRun {
     // The other faults mostly come before the first change of the list.
     for (int i = 0; i < 3; i++) {
       Fault fault = random.nextBoolean() ? randomSevereFault() : randomFault();
-      About about = About.draw(new Fault.Draw(spec.clusters(), spec.observers()), random);
+      About about = About.draw(new Fault.Draw(spec.clusters(), spec.instances()), random);
       scheduler.after(
           WARM_UP_DURATION.plusMillis(random.nextInt(3_000, 20_000)),
           () -> injectFault(simulation, fault, about));
@@ -126,7 +126,7 @@ public final class RandomSimulationRun {
   }
 
   private void planFaults(SimulationRun simulationRun, SimulationRunSpec spec) {
-    Fault.Draw draw = new Fault.Draw(spec.clusters(), spec.observers());
+    Fault.Draw draw = new Fault.Draw(spec.clusters(), spec.instances());
     if (random.nextInt(3) == 0) {
       ClusterSpec cluster = draw.randomCluster(random);
       boolean clientIsLocal = random.nextBoolean();

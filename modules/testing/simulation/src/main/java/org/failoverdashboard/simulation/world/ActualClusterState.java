@@ -40,8 +40,8 @@ record ActualClusterState(SimulationRun simulationRun, ClusterSpec spec) {
   }
 
   /**
-   * A standby that has streamed from that primary for long without a break, and reached the
-   * observer as long; empty when there is none.
+   * Returns a standby that has long streamed from that primary without interruption and has been
+   * reachable from the instance for as long. Returns an empty string if there is none.
    */
   String findWitness(SimulatedServer primary, String instanceName) {
     String host = instanceName.substring(0, instanceName.indexOf('#'));

@@ -86,7 +86,7 @@ final class ClusterInvariantChecker {
     return acknowledged.size();
   }
 
-  /** An operator was told why nothing is done. */
+  /** Records that the reason for not failing over was reported. */
   void markRefusalReported() {
     refusalReported = true;
   }
@@ -318,7 +318,7 @@ final class ClusterInvariantChecker {
     lastPromoted = server;
   }
 
-  /** At the end: whoever is published holds everything. */
+  /** Checks at the end that the published primary holds every acknowledged commit. */
   void requireAllCommitsPresent(SimulatedServer primary) {
     for (Acknowledged commit : acknowledged) {
       if (guaranteesNoLoss() && !commit.isStoredOn(primary)) {

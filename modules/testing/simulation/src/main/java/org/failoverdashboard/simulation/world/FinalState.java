@@ -10,7 +10,7 @@ public enum FinalState {
   HEALTHY,
   /** The published primary takes writes; a standby needs an operator. */
   DEGRADED,
-  /** No primary takes writes, and an operator was told why. */
+  /** No primary accepts writes, and the reason was reported. */
   LEFT_TO_AN_OPERATOR,
   /** It goes on still. */
   UNSETTLED;

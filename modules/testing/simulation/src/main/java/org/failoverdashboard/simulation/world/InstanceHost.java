@@ -33,7 +33,7 @@ public final class InstanceHost {
   }
 
   /** The run of Failover Dashboard there; the last one when it has crashed. */
-  public SimulatedInstance observer() {
+  public SimulatedInstance instance() {
     SimulatedInstance now = simulatedInstance;
     if (now == null) {
       throw new IllegalStateException(host + " was never started");
@@ -42,7 +42,7 @@ public final class InstanceHost {
   }
 
   public SimulatedProcess process() {
-    return observer().process();
+    return instance().process();
   }
 
   public boolean running() {
@@ -50,7 +50,7 @@ public final class InstanceHost {
   }
 
   public boolean leading() {
-    return running() && observer().leading();
+    return running() && instance().leading();
   }
 
   public void start() {

@@ -90,7 +90,7 @@ public final class SimulationRun
             disabledSafeguard != DisabledSafeguard.TERM_NOT_COMPARED);
     spec.clusters().forEach(this::createCluster);
     this.invariantChecker = new TimedInvariantChecker(this);
-    for (int i = 1; i <= spec.observers(); i++) {
+    for (int i = 1; i <= spec.instances(); i++) {
       instanceHosts.add(
           new InstanceHost("instance-" + i, scheduler, this::environment, this::onFiberFailure));
     }
@@ -135,7 +135,7 @@ public final class SimulationRun
 
   // ---- what tests and faults do
 
-  /** A client that writes to whoever is published. */
+  /** Starts a client that writes to the published primary. */
   public void client(ClusterSpec spec, String host) {
     new SimulatedClient(host, scheduler, network, () -> published(spec), 300_000_000, false)
         .start();
@@ -316,9 +316,9 @@ public final class SimulationRun
   }
 
   /**
-   * An operator requests a failover, and takes upon them what it lifts.
+   * Requests a failover as an operator, with the given guards overridden.
    *
-   * @param target null for the best one
+   * @param target the node to promote; null for the best candidate
    */
   public void failOver(ClusterSpec spec, @Nullable String target, Set<String> overrides) {
     submitOperation(spec, PendingOperation.Kind.FAILOVER, target, overrides);
@@ -348,12 +348,12 @@ public final class SimulationRun
     return spec.cluster().node(name).orElseThrow().id();
   }
 
-  /** That observer's host stands in a region, and says so. */
+  /** Sets the region that the instance reports. */
   public void place(InstanceHost instanceHost, String region) {
     regionsByInstance.put(instanceHost.host(), region);
   }
 
-  /** The region where that observer's host stands; empty where it does not say. */
+  /** Returns the instance's region, or an empty string if it reports none. */
   public String place(InstanceHost instanceHost) {
     return regionsByInstance.getOrDefault(instanceHost.host(), "");
   }
@@ -365,7 +365,7 @@ public final class SimulationRun
     }
   }
 
-  /** An operator stops everything automatic, or lets it go on. */
+  /** Pauses or resumes the cluster, as an operator would. */
   public void pauseCluster(ClusterSpec spec, boolean paused) {
     trace.add("FAULT", (paused ? "paused: " : "resumed: ") + spec.cluster().name());
     Cluster now = recorded(spec);
@@ -418,7 +418,7 @@ public final class SimulationRun
     from.forEach(other -> cut(node, other, true));
   }
 
-  /** Every other host: of all servers, observers, clients and the control database. */
+  /** Returns all other hosts: servers, instances, clients and the control database. */
   public List<String> othersThan(String node) {
     List<String> hosts = new ArrayList<>(servers.keySet());
     instanceHosts.forEach(instanceHost -> hosts.add(instanceHost.host()));
@@ -437,7 +437,7 @@ public final class SimulationRun
     onNextPromotion = promotionAction;
   }
 
-  /** From now on nobody makes an old primary a standby. */
+  /** Disables the rejoin of former primaries from now on. */
   public void withoutRejoin() {
     rejoinEnabled = false;
   }
@@ -474,7 +474,7 @@ public final class SimulationRun
     boolean rejectedByAll =
         instanceHosts.stream()
             .flatMap(instanceHost ->
-                instanceHost.observer().sees(cluster.spec().cluster().id()).stream())
+                instanceHost.instance().sees(cluster.spec().cluster().id()).stream())
             .allMatch(observed ->
                 observed
                     .observations()
@@ -591,7 +591,7 @@ public final class SimulationRun
     return checkerFor(cluster.nodes().getFirst().name());
   }
 
-  /** What happened in a world, a line each, for people. */
+  /** A readable log of a run, with one line per event. */
   public static final class Trace {
     private final Scheduler scheduler;
     private final List<String> lines = new ArrayList<>();

@@ -64,7 +64,7 @@ public final class SimulationStats {
     other.runsByFinalState.forEach((key, count) -> runsByFinalState.merge(key, count, Long::sum));
   }
 
-  public long worlds() {
+  public long runs() {
     return runCount;
   }
 

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What people send for a cluster that Patroni decides about, which a stand-in answers for here. */
+/** Tests user requests for a cluster that Patroni manages, against a fake Patroni. */
 @Tag("managers")
-final class PatroniOrdersIT {
+final class PatroniRequestsIT {
   private static final String JSON = "application/json";
   private static final String REASON_JSON = "{\"reason\": \"to try it\"}";
   private static final String CLUSTER =
@@ -33,7 +33,7 @@ final class PatroniOrdersIT {
   private final List<String> changeRequests = new CopyOnWriteArrayList<>();
   private volatile int status = 200;
 
-  PatroniOrdersIT() throws IOException {}
+  PatroniRequestsIT() throws IOException {}
 
   @BeforeEach
   void importCluster() throws IOException, InterruptedException {

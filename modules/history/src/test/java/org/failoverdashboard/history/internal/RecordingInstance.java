@@ -35,8 +35,8 @@ import org.failoverdashboard.history.internal.events.JdbcEventLog;
 import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.incidents.JdbcIncidentService;
 
-/** History as one observer runs it, put together as in the container. */
-final class TestObserver implements AutoCloseable {
+/** The history components of one instance, wired as in the container. */
+final class RecordingInstance implements AutoCloseable {
   static final JsonMapper JSON = JsonMapper.builder().addModule(new JavaTimeModule()).build();
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -52,11 +52,11 @@ final class TestObserver implements AutoCloseable {
   private final EventWriter writer;
   private final Thread thread;
 
-  TestObserver(HistoryDatabase controlDatabase, int capacity) {
+  RecordingInstance(HistoryDatabase controlDatabase, int capacity) {
     this(controlDatabase, capacity, EventJournal.NONE);
   }
 
-  TestObserver(HistoryDatabase controlDatabase, int capacity, EventJournal journal) {
+  RecordingInstance(HistoryDatabase controlDatabase, int capacity, EventJournal journal) {
     EventReader reader = new EventReader(controlDatabase.dataSource());
     EventQueue queue = new EventQueue(capacity);
     writer =

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests scheduled switchovers. */
 @Tag("operations")
-class AppointmentsIT extends LeaderClusterFixture {
+class ScheduledSwitchoversIT extends LeaderClusterFixture {
   private final PassingTime time = new PassingTime();
   private List<ClusterObserved> observedClusters = List.of();
 
@@ -88,7 +88,7 @@ class AppointmentsIT extends LeaderClusterFixture {
             store
                 .read(ScheduledSwitchoverStore.BY_ID_CLAUSE, futureId)
                 .getFirst()
-                .appointment()
+                .switchover()
                 .operation())
         .isEqualTo(operationId);
     assertThat(store.cancel(futureId, ScheduledSwitchover.State.TO_COME, "too late", event()))
@@ -150,7 +150,7 @@ class AppointmentsIT extends LeaderClusterFixture {
 
     scheduler.reconcile();
 
-    assertThat(repository().pendingOperations().getFirst().lifts())
+    assertThat(repository().pendingOperations().getFirst().overrides())
         .containsExactly("unlogged-tables");
   }
 
@@ -348,7 +348,7 @@ class AppointmentsIT extends LeaderClusterFixture {
     predictedOutcome = DecisionOutcome.SWITCH_OVER;
     runFullCycle(scheduler);
     ScheduledSwitchover scheduled = scheduler.all().getFirst();
-    assertThat(scheduled.orderedBy()).isEqualTo(Actor.rule("home"));
+    assertThat(scheduled.requestedBy()).isEqualTo(Actor.rule("home"));
     assertThat(scheduled.target()).isEqualTo("heir");
 
     scheduler.cancel(scheduled.id(), ADMIN, "not tonight");

@@ -17,13 +17,13 @@ import org.failoverdashboard.web.access.Caller;
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Live state")
 @ApplicationScoped
-public class ObserversResource {
+public class InstancesResource {
   @Inject private InstanceStatusService instanceStatus;
   @Inject private Caller caller;
 
   @GET
   @Operation(summary = "List the instances, the leader, and each instance's view of every cluster")
-  public List<ObserverStatus> observers() {
+  public List<InstanceStatus> instances() {
     VisibleClusters visibleClusters = caller.visible();
     return instanceStatus.now().stream()
         .map(instance -> instance.restrictTo(visibleClusters))

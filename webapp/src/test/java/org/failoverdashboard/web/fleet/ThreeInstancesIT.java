@@ -13,10 +13,10 @@ import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three observers, each probing for itself, who know each other without having been told. */
+/** Tests three instances that probe independently and discover each other without configuration. */
 @Tag("instances")
 @Tag("fault")
-final class ThreeObserversIT extends FleetTestBase {
+final class ThreeInstancesIT extends FleetTestBase {
 
   @Test
   void concurrentStartMigratesSchemaOnce() {

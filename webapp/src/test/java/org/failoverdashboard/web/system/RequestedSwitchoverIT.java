@@ -27,9 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Orders as people send them: a switchover from outside, and what is refused. */
+/** Tests user requests over REST: a switchover, and requests that are refused. */
 @Tag("core")
-final class OrderedSwitchoverIT {
+final class RequestedSwitchoverIT {
   private static final String JSON = "application/json";
   private static final String REASON_JSON = "{\"reason\": \"to try it\"}";
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);

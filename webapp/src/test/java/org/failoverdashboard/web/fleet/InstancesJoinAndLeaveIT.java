@@ -13,10 +13,12 @@ import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Observers come and go while the others run, who are told nothing. */
+/**
+ * Tests that instances can join and leave while the others keep running without reconfiguration.
+ */
 @Tag("instances")
 @Tag("fault")
-final class ObserversComeAndGoIT extends FleetTestBase {
+final class InstancesJoinAndLeaveIT extends FleetTestBase {
   /** Far below the six seconds after which a lease runs out by itself. */
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(4);
 
@@ -42,7 +44,10 @@ final class ObserversComeAndGoIT extends FleetTestBase {
     }
   }
 
-  /** Its target's link is silent, and nobody else can lead, as where it is the only observer. */
+  /**
+   * The target's link is unresponsive. No other instance can take over, as in a single-instance
+   * installation.
+   */
   @Test
   void stoppingLeaderFinishesRunningSwitchover() {
     FleetInstance leader = fleet.awaitLeader();

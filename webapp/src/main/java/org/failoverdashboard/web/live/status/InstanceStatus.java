@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param ageMs the time since its last report
  * @param sees its view of each cluster; empty without Redis
  */
-public record ObserverStatus(
+public record InstanceStatus(
     String name,
     boolean here,
     boolean leads,
@@ -53,18 +53,18 @@ public record ObserverStatus(
   /** A node that it cannot use, by the node's name. */
   public record Unusable(String node, FailureKind kind, Instant since) {}
 
-  public ObserverStatus {
+  public InstanceStatus {
     sees = List.copyOf(sees);
   }
 
-  /** This observer with its sights of visible clusters alone. */
-  ObserverStatus restrictTo(VisibleClusters visibleClusters) {
+  /** Returns a copy with only the views of visible clusters. */
+  InstanceStatus restrictTo(VisibleClusters visibleClusters) {
     return with(
         sees.stream().filter(observation -> visibleClusters.sees(observation.cluster())).toList());
   }
 
-  /** This observer with other sights. */
-  public ObserverStatus with(List<Sees> observations) {
-    return new ObserverStatus(name, here, leads, lost, startedAt, ageMs, observations);
+  /** Returns a copy with the given views. */
+  public InstanceStatus with(List<Sees> observations) {
+    return new InstanceStatus(name, here, leads, lost, startedAt, ageMs, observations);
   }
 }

@@ -16,8 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Observers die, pause, disagree and have their clocks set: rows 10, 11, 18 and 19. */
-final class ObserverScenariosTest {
+/**
+ * Scenarios 10, 11, 18 and 19: instances crash, are suspended, disagree or have their clocks
+ * changed.
+ */
+final class InstanceScenariosTest {
   private static final int FAILOVER_CALL_COUNT = 120;
 
   @Test

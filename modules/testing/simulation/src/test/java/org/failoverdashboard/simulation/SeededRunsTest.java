@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the invariants for a fixed range of seeds. {@link SimulationBench} runs other ranges. */
-final class SeededWorldsTest {
+final class SeededRunsTest {
   private static final Path REPORT_DIRECTORY = Path.of("target", "simulation");
   private static final int SEED_COUNT = 200;
 
@@ -27,7 +27,7 @@ final class SeededWorldsTest {
     Files.writeString(REPORT_DIRECTORY.resolve("report.json"), json);
     System.out.println(json);
     assertThat(batch.failed().stream().map(Throwable::getMessage).toList()).isEmpty();
-    assertThat(batch.tally().worlds()).isEqualTo(SEED_COUNT);
+    assertThat(batch.tally().runs()).isEqualTo(SEED_COUNT);
     assertThat(batch.tally().failovers()).isPositive();
   }
 

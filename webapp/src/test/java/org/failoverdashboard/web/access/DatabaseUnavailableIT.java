@@ -22,12 +22,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * The control database is away: people see what there is, also those who sign in only now; what
- * cannot be read or written is said to be, and is no mistake of the program.
+ * Tests an unavailable control database. Users still see the live state, even if they sign in
+ * during the outage. Requests that need the database report the outage instead of an internal
+ * error.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("access")
-final class DatabaseAwayIT {
+final class DatabaseUnavailableIT {
   private static final int UNAVAILABLE = 503;
   private static final String PROBLEM_TYPE = "urn:failover:problem:control-database-unavailable";
   private static final String USER_JSON =
@@ -162,8 +163,9 @@ final class DatabaseAwayIT {
   }
 
   /**
-   * It failed over, and the program came back while the old server still had its address, as a
-   * standby: those sessions stay, whoever has the address since.
+   * The control database failed over, and the instance reconnected while the address still led to
+   * the former primary, now a standby. Those connections would stay open after the address has
+   * moved.
    */
   @Test
   void dropsDatabaseConnectionsWhenDatabaseBecomesStandby() throws Exception {
@@ -180,7 +182,7 @@ final class DatabaseAwayIT {
     SqlClient.on(database, "postgres").execute(sql);
   }
 
-  /** Its host is there and does not answer: nobody waits for long. */
+  /** The database host accepts connections but does not respond. Requests must not wait long. */
   @Test
   void dashboardWorksWhileDatabaseHangs() throws Exception {
     database.pause();
@@ -192,8 +194,8 @@ final class DatabaseAwayIT {
   }
 
   /**
-   * Kubernetes takes out whoever is not started, and load balancers may ask the same: not all
-   * observers together, for what they share.
+   * Kubernetes and load balancers remove an instance that fails this check. A shared dependency
+   * must not remove all instances at once.
    */
   @Test
   void livenessCheckPassesWhileServingFromMemory() throws Exception {
@@ -217,7 +219,7 @@ final class DatabaseAwayIT {
     return admin.rest("GET", "/status", "").body().contains("\"control_database\"");
   }
 
-  /** Whether a person can be made: connections of the pool from before may be tried yet. */
+  /** Whether a user can be created. An attempt may still get a stale connection from the pool. */
   private boolean canWrite() throws Exception {
     try {
       staff.createWithTemporaryPassword("away.after", "viewer");

@@ -11,10 +11,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Observers lose the primary, which its standbys still hear: nothing may be done. */
+/**
+ * Instances cannot reach the primary, but its standbys still stream from it. No failover may start.
+ */
 @Tag("instances")
 @Tag("fault")
-final class OneObserverLosesThePrimaryIT extends FleetTestBase {
+final class OneInstanceLosesThePrimaryIT extends FleetTestBase {
   private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(6);
 
   private final LabNode primary = fleet.orders().primary().orElseThrow();

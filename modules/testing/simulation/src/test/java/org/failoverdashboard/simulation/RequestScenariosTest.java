@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What people order: switchovers, and what they may override in rows 8, 9 and 17. */
-final class OrderScenariosTest {
+/** Tests user requests: switchovers, and the overrides in scenarios 8, 9 and 17. */
+final class RequestScenariosTest {
   private static final int SWITCHOVER_CALL_COUNT = 120;
 
   @ParameterizedTest
@@ -123,7 +123,7 @@ final class OrderScenariosTest {
     assertThat(rollbackCount).isPositive();
   }
 
-  /** The other observer is left, which nothing lets lead. */
+  /** The other instance keeps running but cannot become the leader. */
   @Test
   @Tag("slow")
   void scenario12WritesResumeWhenLeaderAndControlDatabaseFail() {
@@ -253,7 +253,10 @@ final class OrderScenariosTest {
     }
   }
 
-  /** Undoing takes as long as a standby is away that is owed its upstream: nobody else left. */
+  /**
+   * The rollback lasts until the unavailable standby gets its upstream back. Its reason must not
+   * blame a leader change.
+   */
   @Test
   @Tag("slow")
   void preservesReasonForSwitchoverRollback() {
@@ -293,7 +296,9 @@ final class OrderScenariosTest {
     }
   }
 
-  /** Whoever names the node has chosen its history, and loses the rows of the other. */
+  /**
+   * By naming the node, the operator chooses its history and loses the rows of the other timeline.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"orders-2", "orders-3"})
   void scenario9OperatorChoosesAmongDivergedTimelines(String target) {
