@@ -555,7 +555,7 @@
                   <message>Failover Dashboard is built with Java 25 or newer. Use ./failover, which finds one, or set JAVA_HOME.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.6,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
               </rules>
             </configuration>

@@ -5,12 +5,9 @@ readonly BUILT=$REPO/webapp/target/built
 # The format check, Error Prone and NullAway take most of a build's time. CI runs them.
 readonly WITHOUT_CHECKS=(-Dspotless.check.skip -Derrorprone.skip)
 
-# Whether an installed Maven is new enough: 3.8.6.
+# Whether an installed Maven is new enough: 3.10.
 installed_maven_fits() {
-  local version
-  command -v mvn >/dev/null || return 1
-  version=$(mvn --version 2>/dev/null | sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p')
-  [ -n "$version" ] && [ "$(printf '3.8.6\n%s\n' "$version" | sort -t. -k1,1n -k2,2n -k3,3n | head -n 1)" = 3.8.6 ]
+  [[ $(mvn --version 2>/dev/null) =~ Apache\ Maven\ ([0-9]+)\.([0-9]+) ]] && ((BASH_REMATCH[1] * 100 + BASH_REMATCH[2] >= 310))
 }
 
 wrapper_is_downloaded() {
@@ -30,7 +27,7 @@ maven() {
 
 maven_is_possible() {
   wrapper_is_downloaded || installed_maven_fits || command -v unzip >/dev/null ||
-    die "Cannot unpack Maven: unzip is missing. Run sudo apt-get install unzip (or maven), then try again."
+    die "Cannot unpack Maven: unzip is missing. Run sudo apt-get install unzip, then try again."
 }
 
 # Whether a file that goes into the product changed after the last build.

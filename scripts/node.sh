@@ -1,15 +1,14 @@
 # shellcheck shell=bash
-# Finds Node.js and npm, which build the frontend. Sourced; needs say.sh and packages.sh.
+# Finds Node.js and npm, which build the frontend. Sourced; needs say.sh.
 
-readonly NODE_WANTED=18
+readonly NODE_WANTED=26
 
-# They are needed only at build time.
+# They are needed only at build time. The packages of Debian and Ubuntu are too old, so none is installed.
 find_node() {
   local version
-  need "The frontend build" nodejs node
-  need "The frontend build" npm
-  version=$(node --version | sed -n 's/^v\([0-9]*\).*/\1/p')
-  [ "${version:-0}" -ge "$NODE_WANTED" ] && return
-  die "The frontend build needs Node.js $NODE_WANTED or newer, but 'node' in PATH is $(node --version)." \
-    "Debian 12, Ubuntu 24.04 and newer have one: sudo apt-get install -y nodejs npm; on macOS: brew install node"
+  version=$(node --version 2>/dev/null) || version=missing
+  command -v npm >/dev/null || version+=", and npm is missing"
+  [[ $version =~ ^v([0-9]+)[^,]*$ ]] && ((BASH_REMATCH[1] >= NODE_WANTED)) && return
+  die "The frontend build needs Node.js $NODE_WANTED or newer with npm, but 'node' in PATH is $version." \
+    "Install it from https://nodejs.org/en/download, then try again."
 }

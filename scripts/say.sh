@@ -40,7 +40,7 @@ explain_failure() {
   if grep -q -E 'UnknownHostException|Connection timed out|Network is unreachable|Connection refused|Could not transfer artifact|Failed to fetch|Temporary failure in name resolution|No route to host|npm (error|ERR!) code (ENOTFOUND|EAI_AGAIN|ETIMEDOUT|ECONNREFUSED|ENOTCACHED)' "$log"; then
     if grep -q 'Failed to fetch .*apache-maven' "$log"; then
       die "Cannot download Maven. The network is unavailable, or a proxy is not configured." \
-        "Check the connection and try again, or install Maven 3.8.6 or newer (sudo apt-get install maven)." \
+        "Check the connection and try again, or install Maven 3.10 or newer." \
         "To use a mirror of Maven Central: MVNW_REPOURL=https://... ./failover ..." \
         "First error: $(grep -m 1 'Failed to fetch' "$log" | cut -c 1-300)"
     fi

@@ -12,13 +12,12 @@ import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 
-const here = dirname(fileURLToPath(import.meta.url));
+const here = import.meta.dirname;
 const out = resolve(process.argv[2] ?? fail("Usage: node build.mjs OUT"));
 const packages = join(out, "node_modules");
 
-if (Number(process.versions.node.split(".")[0]) < 18) fail(`Node.js 18 or newer is needed, this is ${process.version}`);
+if (Number(process.versions.node.split(".")[0]) < 26) fail(`Node.js 26 or newer is needed, this is ${process.version}`);
 mkdirSync(out, { recursive: true });
 install();
 const load = createRequire(join(out, "package.json"));
@@ -36,7 +35,7 @@ function install() {
   const hash = wanted.update(process.platform + process.arch).digest("hex");
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === hash) return;
   const npm = spawnSync("npm", ["ci", "--prefer-offline", "--loglevel=error"], { cwd: out, stdio: "inherit" });
-  if (npm.error) fail(`npm could not be started (${npm.error.code}); install it: sudo apt-get install -y nodejs npm`);
+  if (npm.error) fail(`npm could not be started (${npm.error.code}). Install Node.js with npm.`);
   if (npm.status !== 0) fail("npm could not install the packages in package-lock.json. See its output above.");
   writeFileSync(stamp, hash);
 }

@@ -5,7 +5,7 @@ set -euo pipefail
 library=docker.io/library
 ! podman image exists $library/postgres:18 || exit 0
 tar -C "$1" -c . | podman import -q -c 'ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin' - $library/debian:13-slim
-podman tag $library/debian:13-slim $library/eclipse-temurin:25-jdk-noble # it only unpacks the release
+podman tag $library/debian:13-slim $library/eclipse-temurin:25-jdk-noble $library/node:26-slim # their stage only unpacks the release
 
 build() { podman build --network host --isolation chroot --format docker -t "$library/$1" -f - "$(dirname "$0")"; }
 

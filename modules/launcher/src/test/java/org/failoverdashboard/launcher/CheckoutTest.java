@@ -1,6 +1,7 @@
 package org.failoverdashboard.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,7 @@ class CheckoutTest {
   private static final String FAKE_MAVEN_SCRIPT =
       """
       #!/bin/sh
-      [ "$1" != --version ] || { echo "Apache Maven 3.9.9"; exit; }
+      [ "$1" != --version ] || { echo "Apache Maven 3.10.0"; exit; }
       mkdir -p webapp/target/wlp modules/launcher/target/lib modules/testing/bench/target/lib
       touch webapp/target/wlp/server.jar
       chmod 640 webapp/target/wlp/server.jar
@@ -61,7 +62,7 @@ class CheckoutTest {
     Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"25\"\n");
     writeExecutable("java", FAKE_JAVA_SCRIPT);
     writeExecutable("javac", "#!/bin/sh\n");
-    writeExecutable("node", "#!/bin/sh\necho v22.0.0\n");
+    writeExecutable("node", "#!/bin/sh\necho v26.0.0\n");
     writeExecutable("npm", "#!/bin/sh\n");
     writeExecutable("mvn", FAKE_MAVEN_SCRIPT);
   }
@@ -93,6 +94,25 @@ class CheckoutTest {
     Path library = checkout.resolve("webapp/target/wlp/server.jar");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(library)))
         .isEqualTo("rw-r--r--");
+  }
+
+  @Test
+  void refusesToBuildWithOlderNodeJs() throws Exception {
+    writeExecutable("node", "#!/bin/sh\necho v24.9.0\n");
+
+    assertThatThrownBy(this::runStatus).hasMessageContainingAll("Node.js 26", "v24.9.0");
+  }
+
+  @Test
+  void usesTheWrapperInsteadOfOlderMaven() throws Exception {
+    writeExecutable("mvn", "#!/bin/sh\necho Apache Maven 3.9.16\n");
+    writeExecutable("unzip", "#!/bin/sh\n");
+    writeExecutable("mvnw", FAKE_MAVEN_SCRIPT);
+    Files.move(toolsDirectory.resolve("mvnw"), checkout.resolve("mvnw"));
+
+    runStatus();
+
+    assertThat(checkout.resolve("webapp/target/wlp/server.jar")).exists();
   }
 
   /** Else Java finds nothing where a directory above has an umlaut. */
