@@ -43,49 +43,51 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
 
+    <!-- The Jakarta EE, MicroProfile and Liberty APIs, and Weld, must match what this Liberty implements. -->
     <liberty.version>26.0.0.5</liberty.version>
     <jakartaee.version>11.0.0</jakartaee.version>
     <microprofile.version>7.1</microprofile.version>
-    <microprofile.metrics.version>5.1.1</microprofile.metrics.version>
+    <microprofile.metrics.version>5.1.2</microprofile.metrics.version>
     <hibernate.version>7.4.18.Final</hibernate.version>
     <liberty.logging.version>2.0.105</liberty.logging.version>
     <liberty.jwt.version>1.1.105</liberty.jwt.version>
     <postgresql.driver.version>42.7.15</postgresql.driver.version>
-    <redisson.version>4.8.0</redisson.version>
+    <redisson.version>4.9.0</redisson.version>
     <ratis.version>3.3.0</ratis.version>
     <netty.version>4.2.22.Final</netty.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <primefaces.version>15.0.13</primefaces.version>
-    <smallrye.openapi.version>4.2.0</smallrye.openapi.version>
+    <smallrye.openapi.version>4.3.5</smallrye.openapi.version>
     <swagger-ui.version>5.36.0</swagger-ui.version>
     <caffeine.version>3.3.1</caffeine.version>
     <jose4j.version>0.9.7</jose4j.version>
     <oidc.version>11.39.1</oidc.version>
     <unboundid.version>7.0.7</unboundid.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <keycloak.version>26.5.6</keycloak.version>
-    <flyway.version>13.12.0</flyway.version>
-    <jackson.version>2.22.4</jackson.version>
-    <commons-io.version>2.20.0</commons-io.version>
+    <keycloak.version>26.7.3</keycloak.version>
+    <flyway.version>13.15.0</flyway.version>
+    <jackson.version>2.23.1</jackson.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <picocli.version>4.7.7</picocli.version>
     <hikari.version>7.1.0</hikari.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <!-- A new major version changes the format of the embedded control database. -->
     <embedded.postgres.version>18.7.0</embedded.postgres.version>
     <earlier.postgres.version>17.12.0</earlier.postgres.version>
     <embedded.redis.version>0.9.1</embedded.redis.version>
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <arquillian.version>1.10.2.Final</arquillian.version>
     <arquillian.liberty.version>2.1.3</arquillian.liberty.version>
-    <weld.version>6.0.4.Final</weld.version>
-    <exec.version>3.6.4</exec.version>
-    <playwright.version>1.62.0</playwright.version>
-    <jsoup.version>1.21.2</jsoup.version>
-    <greenmail.version>2.1.9</greenmail.version>
+    <weld.version>6.0.5.Final</weld.version>
+    <exec.version>3.8.1</exec.version>
+    <playwright.version>1.66.1</playwright.version>
+    <jsoup.version>1.24.1</jsoup.version>
+    <greenmail.version>2.1.19</greenmail.version>
 
     <!-- Test tags to skip; override with -DexcludedGroups=. -->
     <excludedGroups>bench</excludedGroups>
@@ -99,8 +101,8 @@
     <!-- Most test code runs too briefly to repay the optimizing compiler, which takes CPU from the servers under test. -->
     <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</test.jvm.options>
 
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
   </properties>
 
@@ -467,27 +469,27 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-war-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -508,7 +510,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Real servers can be slow on a busy machine. The summary lists tests that needed a rerun. -->
             <rerunFailingTestsCount>${tests.again}</rerunFailingTestsCount>
@@ -541,7 +543,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>toolchain</id>
@@ -578,7 +580,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>--enable-native-access=ALL-UNNAMED ${test.jvm.options}</argLine>
         </configuration>
@@ -586,7 +588,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <googleJavaFormat>

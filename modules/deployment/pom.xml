@@ -17,8 +17,8 @@
 
   <properties>
     <helm.version>0.0.21</helm.version>
-    <kubernetes.version>27.0.0</kubernetes.version>
-    <prometheus.operator.version>7.4.0</prometheus.operator.version>
+    <kubernetes.version>27.0.1</kubernetes.version>
+    <prometheus.operator.version>8.0.0</prometheus.operator.version>
   </properties>
 
   <dependencies>

@@ -35,7 +35,7 @@
     <dependency>
       <groupId>org.tukaani</groupId>
       <artifactId>xz</artifactId>
-      <version>1.10</version>
+      <version>1.13</version>
     </dependency>
     <!-- Only for the Redis binaries in it; its code is not used. -->
     <dependency>

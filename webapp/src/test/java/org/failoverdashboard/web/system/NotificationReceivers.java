@@ -39,7 +39,8 @@ final class NotificationReceivers implements AutoCloseable {
   private final AdminRestClient adminRestClient;
   private final Map<String, WebhookInbox> inboxes = new LinkedHashMap<>();
   private final GreenMail mail =
-      new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP));
+      new GreenMail(
+          new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP).startTlsEnabled(false));
   private final Process alertmanager;
 
   /**

@@ -43,7 +43,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MailSenderTest {
   private final SystemTime time = new SystemTime();
   private final GreenMail server =
-      new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP));
+      new GreenMail(
+          new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP).startTlsEnabled(false));
   private final MailSender sender =
       new MailSender(
           new NotificationFormatter("https://db.example.com"),
