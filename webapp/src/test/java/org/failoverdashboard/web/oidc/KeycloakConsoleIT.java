@@ -83,6 +83,7 @@ final class KeycloakConsoleIT {
     field("Client ID").fill(CLIENT_ID);
     button("Next").click();
     setCheckbox("Client authentication", true);
+    setCheckbox("Require PKCE", true);
     choose("PKCE Method", "S256");
     button("Next").click();
     field("Valid redirect URIs").fill(documentedUrl("redirect URI"));
