@@ -85,7 +85,8 @@
     <arquillian.liberty.version>2.1.3</arquillian.liberty.version>
     <weld.version>6.0.5.Final</weld.version>
     <exec.version>3.8.1</exec.version>
-    <playwright.version>1.66.1</playwright.version>
+    <!-- Later versions need emulation.setMediaFeaturesOverride, which Firefox ESR 153 lacks. -->
+    <playwright.version>1.64.0</playwright.version>
     <jsoup.version>1.24.1</jsoup.version>
     <greenmail.version>2.1.19</greenmail.version>
 
