@@ -8,71 +8,26 @@ import { lagAmount, lagLook, lagNeedsAttention, lagStatement, walRemovalIsUrgent
 import { maintained } from "./nodes.js";
 import { clusterTone, diagnosisLook, NETWORK_DEGRADED, nodeLook } from "./words.js";
 
-/** Findings that need an operator even while a failover would work, with their headings. */
-const URGENT = {
-  "protection-lost": "Protection lost",
-  "primary-unrouted": "Clients cannot write",
-  "client-address-misrouted": "Clients misrouted",
-  "application-locked-out": "Application locked out",
-  "load-balancer-lost": "Load balancer lost",
-  "rejoin-failed": "Rejoin failed",
-  "standby-diverged": "Standby diverged",
-  "wal-gone": "Standby lacks WAL",
-  "logical-consumers-blocked": "Logical consumers blocked",
-  "archive-gap": "Possible archive gap",
-  "host-access": "Host check failed",
-  "host-script": "Host check failed",
-  "host-sudo": "Host check failed",
-  "host-shared-memory": "Host check failed",
-  "host-files": "Host check failed",
-  "replication-login": "Login failed",
-  "rewind-login": "Login failed",
-  "load-balancer-incomplete": "Load balancer incomplete",
-  "load-balancer-outdated": "Load balancer outdated",
-};
-/** Findings that also need an operator, but can wait until the cluster is protected again. */
-const IMPORTANT = {
-  "consumer-lost": "Consumer lost",
-  "clients-refused": "Standby rejects clients",
-  "idle-application-refused": "Primary rejects clients",
-  "slot-retains-wal": "Slot retains WAL",
-  "archiving-stopped": "Archiving stopped",
-  "settings-differ": "Settings differ",
-  "less-kept-after": "Settings differ",
-  "archiving-fails": "Archiving fails",
-  "archiving-stalled": "Archiving stalled",
-  "archive-gap-permanent": "Possible archive gap",
-};
-
-/** Findings that a dialog fixes, with the button label. */
-const DIALOGS = {
-  "commits-wait": ["commit-alone", () => "Commit without a standby …"],
-  "rejoin-failed": ["rejoin", () => "Retry now …"],
-  "standby-diverged": ["rebuild", (node) => `Rebuild ${node} …`],
-  "wal-gone": ["rebuild", (node) => `Rebuild ${node} …`],
-  "held-elsewhere": ["take-over", () => "Take over …"],
-  "away-from-home": ["switchover", (node) => `Switch over to ${node} …`],
-};
-/** Findings that are fixed in the inventory. */
-const INVENTORY = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "patroni-undeclared", "patroni-silent", "cloudnativepg-undeclared", "patroni-denied", "other-nodes", "too-few-nodes", "wal-not-retained"]);
-const ABOUT_DEPENDENTS = new Set(["application-locked-out", "load-balancer-lost", "consumer-lost", "idle-application-refused"]);
 export const SHOW_CHECKS = { tab: "readiness", word: "Show the checks" };
 const SHOW_REPLICATION = { tab: "replication", word: "Show replication" };
-/** Dismissing repairs nothing, so it must not look like the recommendation. */
-const DISMISS_GAP = { does: "dismiss-archive-gap", word: "Dismiss the gap …", secondary: true };
-
 export const JOB_KINDS = { RESTART: "Rolling restart", REBUILD: "Rebuild" };
 
 /** Returns the action that fixes a readiness finding, or null if the fix is on the server. */
-export function fixFor({ check, node }) {
-  if (Object.hasOwn(DIALOGS, check)) return { does: DIALOGS[check][0], node, word: DIALOGS[check][1](node) };
-  if (check === "archive-gap" || check === "archive-gap-permanent") return DISMISS_GAP;
-  if (check === "archiving-stopped") return { does: "accept-no-archiving", word: "Accept the change …", secondary: true };
-  if (ABOUT_DEPENDENTS.has(check)) return { tab: "clients", word: "Show the dependents" };
-  if (check === "no-standby") return { inventory: "/standby", word: "Add a standby" };
-  if (check === "password-refused") return { inventory: `/nodes/${encodeURIComponent(node)}`, word: `Update the password of ${node} …` };
-  return INVENTORY.has(check) ? { inventory: "", word: "Change it in the inventory …" } : null;
-}
+export const fixFor = ({ fix, node }) =>
+  ({
+    COMMIT_ALONE: { does: "commit-alone", node, word: "Commit without a standby …" },
+    REJOIN: { does: "rejoin", node, word: "Retry now …" },
+    REBUILD: { does: "rebuild", node, word: `Rebuild ${node} …` },
+    TAKE_OVER: { does: "take-over", node, word: "Take over …" },
+    SWITCH_OVER: { does: "switchover", node, word: `Switch over to ${node} …` },
+    // Dismissing and accepting repair nothing, so they must not look like the recommendation.
+    DISMISS_GAP: { does: "dismiss-archive-gap", word: "Dismiss the gap …", secondary: true },
+    ACCEPT_NO_ARCHIVING: { does: "accept-no-archiving", word: "Accept the change …", secondary: true },
+    SHOW_DEPENDENTS: { tab: "clients", word: "Show the dependents" },
+    ADD_STANDBY: { inventory: "/standby", word: "Add a standby" },
+    EDIT_NODE: { inventory: `/nodes/${encodeURIComponent(node)}`, word: `Update the password of ${node} …` },
+    EDIT_CLUSTER: { inventory: "", word: "Change it in the inventory …" },
+  })[fix] ?? null;
 
 /** Returns the clusters that need an operator. Those that cannot take writes or have lost data come first. */
 export function needingAttention(clusters, incidents) {
@@ -91,7 +46,7 @@ export function needingAttention(clusters, incidents) {
  * @returns [{ key, look, cause, forecast, advice, statement, node, action }]; look and cause are absent if the verdict already states them
  */
 export function problemsOf(cluster, item, incidents, jobs = []) {
-  const [urgent, important] = [URGENT, IMPORTANT].map((headings) => item?.findings.filter(({ check }) => Object.hasOwn(headings, check)) ?? []);
+  const [urgent, important] = [true, false].map((isUrgent) => item?.findings.filter(({ attention }) => attention?.urgent === isUrgent) ?? []);
   const currentOutage = outage(cluster, item);
   const explained = new Set([...urgent.map(({ node }) => node), currentOutage && cluster.primary]);
   const unhealthy = cluster.nodes.filter((node) => !["good", "primary"].includes(nodeLook(node.state).tone));
@@ -99,7 +54,7 @@ export function problemsOf(cluster, item, incidents, jobs = []) {
   const losses = incidents.filter((incident) => incident.cluster === cluster.name && incident.loss_unreviewed);
   return [
     currentOutage,
-    ...urgent.map((finding) => fromFinding(finding, URGENT[finding.check])),
+    ...urgent.map((finding) => fromFinding(finding, finding.attention.heading)),
     cluster.degradation && fromDegradation(cluster),
     ...jobs.filter(({ state, ended_at: ended }) => !ended || state === "FAILED").map(fromJob),
     cluster.paused && { key: "paused", advice: "Resume automatic actions when your work is done.", action: firstDeed(cluster) },
@@ -107,7 +62,7 @@ export function problemsOf(cluster, item, incidents, jobs = []) {
     ...lagging.filter(lagNeedsAttention).map(fromLag).map((problem) => withWalRemoval(problem, item)),
     item?.verdict.state === "NOT_READY" && notReady(item, unhealthy),
     losses.length > 0 && dataLoss(losses),
-    ...important.map((finding) => fromFinding(finding, IMPORTANT[finding.check])),
+    ...important.map((finding) => fromFinding(finding, finding.attention.heading)),
     item?.verdict.state === "READY" && urgent.length + important.length === 0 && caveat(item),
     ...lagging.filter((node) => !lagNeedsAttention(node)).map(fromLag).map((problem) => withWalRemoval(problem, item)),
   ].filter(Boolean);
@@ -131,9 +86,9 @@ function outage(cluster, item) {
 }
 
 function fromFinding(finding, word) {
-  const { check, node, severity, consequence, remedy, statement } = finding;
+  const { check, node, dependent, severity, consequence, remedy, statement } = finding;
   return {
-    key: `${check} ${node}`,
+    key: `${check} ${dependent ?? node}`,
     look: { word, icon: "warning", tone: severity === "HOLDS_WRITES_UP" ? "failed" : "warning" },
     cause: node && !consequence.includes(node) ? `${node}: ${consequence}` : consequence,
     advice: remedy,

@@ -46,10 +46,10 @@ function help(found, cluster, forms) {
 const severityLook = (severity, node) =>
   node && severity === "FORBIDS_BOTH" ? { ...SEVERITY.FORBIDS_BOTH, word: "Blocks promotion" } : (SEVERITY[severity] ?? SEVERITY.WORTH_KNOWING);
 
-const finding = ({ check, severity, node, consequence, remedy, statement }, helps) =>
+const finding = ({ check, severity, node, dependent, consequence, remedy, statement }, helps) =>
   h(
     "li",
-    { "data-key": `${check} ${node ?? ""}`, "data-check": check },
+    { "data-key": `${check} ${node ?? dependent ?? ""}`, "data-check": check },
     h("p", null, badge(severityLook(severity, node)), " ", node && !consequence.startsWith(`${node} `) && h("b", null, `${node}: `), consequence),
     h("p", { class: "quiet" }, remedy),
     statement && copyable(statement, node),

@@ -67,8 +67,8 @@ test("an incident's page offers all that the cluster's page does", () => {
 });
 
 test("a finding leads to what helps against it, where that can be done here", () => {
-  const finding = (check, on = null) => ({ check, severity: "WORTH_KNOWING", node: on, consequence: "", remedy: "", statement: null });
-  const found = [finding("held-elsewhere"), finding("away-from-home", "us"), finding("password-refused", "us"), finding("automatic-failover-off"), finding("no-standby"), finding("no-fsync", "us")];
+  const finding = (fix, on = null) => ({ check: fix, fix, severity: "WORTH_KNOWING", node: on, consequence: "", remedy: "", statement: null });
+  const found = [finding("TAKE_OVER"), finding("SWITCH_OVER", "us"), finding("EDIT_NODE", "us"), finding("EDIT_CLUSTER"), finding("ADD_STANDBY"), finding(null, "us")];
   const item = { cluster: "orders", ready: false, findings: found };
   assert.deepEqual(links(readiness(item)), [
     ["Take over …", "/clusters/orders?do=take-over"],

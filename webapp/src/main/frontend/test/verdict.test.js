@@ -35,7 +35,7 @@ test("only operators get a button, and only when they can help", (t) => {
 });
 
 test("a failed rejoin comes before the job that waits for it", () => {
-  const findings = [{ check: "rejoin-failed", node: "b", consequence: "b could not rejoin: no password." }];
+  const findings = [{ attention: { heading: "Rejoin failed", urgent: true }, fix: "REJOIN", node: "b", consequence: "b could not rejoin: no password." }];
   assert.match(render(HEALTHY, "NOT_READY", { findings, jobs: [JOB] }).text, /no password.*Retry now.*step 2 of 3 Restarting b/);
   assert.deepEqual(links(HEALTHY, "READY", { jobs: [{ ...JOB, state: "FAILED" }] }), ["Resume job …"]);
 });
@@ -69,9 +69,9 @@ test("the summary omits a WAL removal that is distant or has no date", () => {
   }
 });
 
-test("archive and logical slot findings show their SQL although a failover would work", () => {
-  for (const check of ["archive-gap", "archiving-fails", "archiving-stalled", "logical-consumers-blocked"]) {
-    const findings = [{ check, node: "a", consequence: "a has a problem.", remedy: "Run this.", statement: "SELECT 1" }];
+test("findings that need an operator show their SQL although a failover would work", () => {
+  for (const urgent of [true, false]) {
+    const findings = [{ attention: { heading: "Problem", urgent }, node: "a", consequence: "a has a problem.", remedy: "Run this.", statement: "SELECT 1" }];
     assert.match(render(HEALTHY, "READY", { findings }).text, /a has a problem.*Run this.SELECT 1Copy$/);
   }
 });

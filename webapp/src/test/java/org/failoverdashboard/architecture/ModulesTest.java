@@ -21,6 +21,7 @@ import javax.xml.xpath.XPathFactory;
 import org.failoverdashboard.core.domain.CandidateSelector;
 import org.failoverdashboard.core.domain.OperationBlockers;
 import org.failoverdashboard.core.domain.RuleTable;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.core.readiness.VerdictRules;
 import org.failoverdashboard.monitoring.domain.ClusterDiagnoser;
 import org.failoverdashboard.regions.domain.PolicyValidator;
@@ -39,6 +40,7 @@ final class ModulesTest {
       belongToAnyOf(
           RuleTable.class,
           VerdictRules.class,
+          ReadinessTable.class,
           CandidateSelector.class,
           OperationBlockers.class,
           ClusterDiagnoser.class,

@@ -14,6 +14,8 @@ import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.Condition;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -74,12 +76,12 @@ public class FleetMetrics {
         "failover_clusters_ready",
         "Clusters that are ready for automatic failover",
         it -> it.clusters().stream().filter(view -> predictions.isReady(view.id())).count());
-    for (String checkName : readinessService.checks()) {
+    for (Condition condition : ReadinessTable.conditions()) {
       gauges.add(
           "failover_readiness_findings",
           "Findings of this readiness check; see docs/reference/rules-and-checks.md",
-          _ -> countFindings(checkName),
-          new Tag("check", checkName));
+          _ -> countFindings(condition),
+          new Tag("check", condition.id()));
     }
     gauges.add(
         "failover_instance_overloaded",
@@ -101,10 +103,9 @@ public class FleetMetrics {
         new Tag("dependency", name));
   }
 
-  private long countFindings(String checkName) {
+  private long countFindings(Condition condition) {
     return readinessService.all().stream()
-        .flatMap(readiness -> readiness.findings().stream())
-        .filter(finding -> finding.check().equals(checkName))
+        .flatMap(readiness -> readiness.findingsOf(condition))
         .count();
   }
 

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.failoverdashboard.common.ProductVersion;
 import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,11 @@ public class DisplayFormat {
           Map.entry("RESTORE", "Reattach"),
           Map.entry("RELEASE", "Resume writes"),
           Map.entry("PUBLISH", "Update routing"));
+
+  /** Returns the checks that the dialogs offer to override. */
+  public List<Condition> getOverridableChecks() {
+    return ReadinessTable.overridable();
+  }
 
   /** Encodes text as a URL path segment. */
   public String encoded(String text) {

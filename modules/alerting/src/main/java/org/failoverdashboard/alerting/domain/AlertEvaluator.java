@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -67,17 +68,18 @@ public final class AlertEvaluator {
       startedNanos = nowNanos;
     }
     boolean warmedUp = nowNanos - startedNanos >= WARM_UP_PERIOD.toNanos();
+    AlertRecovery recovery = new AlertRecovery(facts);
     Map<String, Found> matchesByKey = new LinkedHashMap<>();
     for (AlertRule rule : rules) {
-      rule.hits()
-          .apply(facts)
-          .map(alertMatch -> new Found(rule, alertMatch))
+      rule.matches(facts)
+          .map(match ->
+              new Found(rule, match.remedy() == null ? match.advising(rule.remedy()) : match))
           .forEach(it -> matchesByKey.putIfAbsent(it.key(), it));
     }
     if (!warmedUp) {
       warmUpKeys.addAll(matchesByKey.keySet());
     }
-    AlertRecovery recovery = new AlertRecovery(facts);
+
     List<Incident> degradations =
         facts.network().incidents().stream().filter(Incident::open).toList();
     Map<String, Incident> assignedIncidents = facts.assignedIncidents();
@@ -96,7 +98,11 @@ public final class AlertEvaluator {
       } else if (found != null) {
         matchesByKey.remove(alert.key());
         AlertMatch match = found.hit();
-        update(alert, alert.withState(match.summary(), match.clusters(), match.incident(), null))
+        update(
+                alert,
+                alert
+                    .withState(match.summary(), match.clusters(), match.incident(), null)
+                    .withRemedy(match.remedy()))
             .ifPresent(changes::add);
       } else if (warmedUp || warmUpKeys.contains(alert.key())) {
         RecoveryVerdict verdict = recovery.assess(alert);
@@ -118,8 +124,7 @@ public final class AlertEvaluator {
             new AlertChange.Opened(
                 newMatch.kind(),
                 newMatch.hit(),
-                findAssignee(
-                    newMatch.kind().id(), assignedIncidents.get(newMatch.hit().cluster()))));
+                findAssignee(newMatch.kind(), assignedIncidents.get(newMatch.hit().cluster()))));
       }
     }
     pendingSinceByKey = nextPendingSince;
@@ -170,8 +175,10 @@ public final class AlertEvaluator {
         && openedAt.isAfter(assignee.since().plus(ASSIGNMENT_WINDOW));
   }
 
-  private static @Nullable Assignee findAssignee(String kind, @Nullable Incident incident) {
-    return incident != null && AlertRules.isIncidentKind(kind) ? incident.holder() : null;
+  private static @Nullable Assignee findAssignee(AlertRule kind, @Nullable Incident incident) {
+    return incident != null && kind.has(AlertRule.Trait.PART_OF_INCIDENT)
+        ? incident.holder()
+        : null;
   }
 
   private boolean hasLasted(
@@ -190,17 +197,12 @@ public final class AlertEvaluator {
   }
 
   /** Returns the resolve delay, also for alert kinds that this version does not know. */
-  private Duration resolveDelay(Alert alert) {
-    return findRule(alert.kind())
-        // The nodes of a region return one by one.
-        .filter(rule -> !rule.id().equals(AlertRules.REGION_LOST))
-        .map(AlertRule::steady)
-        .filter(delay -> delay.compareTo(MAX_RESOLVE_DELAY) < 0)
-        .orElse(MAX_RESOLVE_DELAY);
-  }
-
-  private Optional<AlertRule> findRule(String id) {
-    return rules.stream().filter(rule -> rule.id().equals(id)).findFirst();
+  private static Duration resolveDelay(Alert alert) {
+    AlertRule rule = AlertRules.of(alert);
+    // The nodes of a region return one by one.
+    return rule.equals(RegionAlerts.REGION_LOST) || rule.steady().compareTo(MAX_RESOLVE_DELAY) > 0
+        ? MAX_RESOLVE_DELAY
+        : rule.steady();
   }
 
   /** A change to an alert that results from an evaluation. */
@@ -227,7 +229,7 @@ public final class AlertEvaluator {
             hit.clusters(),
             hit.incident(),
             null,
-            kind.remedy());
+            Objects.requireNonNullElse(hit.remedy(), kind.remedy()));
       }
     }
 

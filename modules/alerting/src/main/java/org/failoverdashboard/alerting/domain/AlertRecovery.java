@@ -7,13 +7,13 @@ import static org.failoverdashboard.alerting.domain.RecoveryVerdict.unconfirmed;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Looks for evidence of recovery. A condition also disappears when its subject fails completely, is
@@ -41,36 +41,24 @@ final class AlertRecovery {
   }
 
   RecoveryVerdict assess(Alert alert) {
-    return switch (alert.kind()) {
-      case AlertRules.REGION_LOST -> region(alert.region());
-      case "region-degraded", "link-degraded", "node-degraded", "network-degraded" ->
-          degradation(alert);
-      case InstanceAlerts.INSTANCE_LOST, "instance-stalled" -> instance(alert);
-      case "group-at-risk" ->
-          facts.network().group().isPresent()
-              ? recovered("The group survives the loss of any one member")
-              : closed("The leader instance is not in a group");
-      case "not-told" -> channel(alert);
-      case "storm-brake" -> closed("The mass-failover circuit breaker is released");
-      case AlertRules.TASK_STALLED -> recovered("The leader instance runs its periodic tasks");
-      case "redis-away" -> recovered("Redis is available");
-      case "history-not-written" -> recovered("History is being written again");
-      case "deleted-cluster-polled" -> recovered("No load balancer polls the " + alert.subject());
-      default -> cluster(alert);
-    };
+    return AlertRules.of(alert).assess(this, alert);
   }
 
-  private RecoveryVerdict cluster(Alert alert) {
-    if (alert.cluster() == null) {
-      return UNKNOWN_KIND;
-    }
+  RecoveryVerdict cluster(Alert alert, Function<ClusterRecovery, RecoveryVerdict> evidence) {
     ClusterAlertFacts cluster = clustersByName.get(alert.cluster());
     return cluster == null
         ? closed("The cluster is no longer monitored")
-        : new ClusterRecovery(alert, cluster, facts).assess();
+        : evidence.apply(new ClusterRecovery(alert, cluster, facts));
   }
 
-  private RecoveryVerdict region(@Nullable String region) {
+  RecoveryVerdict group(Alert alert) {
+    return facts.network().group().isPresent()
+        ? recovered("The group survives the loss of any one member")
+        : closed("The leader instance is not in a group");
+  }
+
+  RecoveryVerdict region(Alert alert) {
+    String region = alert.region();
     List<NodeView> nodes =
         facts.clusters().stream()
             .flatMap(it -> it.view().nodes().stream())
@@ -87,7 +75,7 @@ final class AlertRecovery {
                 .formatted(region, responding, nodes.size()));
   }
 
-  private RecoveryVerdict degradation(Alert alert) {
+  RecoveryVerdict degradation(Alert alert) {
     if (RegionAlerts.lostRegionCodes(facts).contains(alert.region())) {
       return closed("Region %s no longer responds".formatted(alert.region()));
     }
@@ -109,7 +97,7 @@ final class AlertRecovery {
   }
 
   /** A lost instance is unregistered after ten minutes, but a group still needs its member. */
-  private RecoveryVerdict instance(Alert alert) {
+  RecoveryVerdict instance(Alert alert) {
     String name = alert.subject().replaceFirst("^observer ", "");
     String label = "Failover Dashboard instance " + name;
     List<RunningInstance> runs =
@@ -130,7 +118,7 @@ final class AlertRecovery {
         : closed(label + " has not returned, and is no longer tracked");
   }
 
-  private RecoveryVerdict channel(Alert alert) {
+  RecoveryVerdict channel(Alert alert) {
     boolean delivered =
         facts.channels().stream()
             .filter(it -> alert.subject().equals("channel " + it.name()))

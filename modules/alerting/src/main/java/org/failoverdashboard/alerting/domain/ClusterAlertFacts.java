@@ -64,6 +64,10 @@ public record ClusterAlertFacts(
     return Stream.concat(incidents.stream(), unfinished.stream());
   }
 
+  boolean isMonitorOnly() {
+    return readiness != null && readiness.monitorOnly();
+  }
+
   Stream<Finding> findings() {
     return Stream.ofNullable(readiness).flatMap(it -> it.findings().stream());
   }
@@ -120,6 +124,10 @@ public record ClusterAlertFacts(
   AffectedCluster affectedAt(Predicate<NodeView> filter) {
     return ClusterImpact.of(
         this, view.nodes().stream().filter(filter).map(NodeView::name).toList());
+  }
+
+  Optional<AlertMatch> diagnosisIf(boolean matches) {
+    return matches ? Optional.of(diagnosisMatch()) : Optional.empty();
   }
 
   /** Creates a match that quotes the diagnosis. A leading node name keeps its case. */

@@ -6,9 +6,8 @@ import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.AffectedCluster.LossState;
 import org.failoverdashboard.alerting.api.AffectedCluster.WriteState;
-import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 
@@ -89,9 +88,7 @@ final class ClusterImpact {
   private static boolean excludesClients(ClusterAlertFacts cluster) {
     return cluster
         .findings()
-        .map(Finding::check)
-        .anyMatch(
-            it -> Readiness.ROUTING_FAULTS.contains(it) || it.equals(DependentAlerts.LOCKED_OUT));
+        .anyMatch(it -> it.has(Trait.MISROUTES_CLIENTS) || it.has(Trait.LOCKS_OUT_CLIENTS));
   }
 
   private static Stream<Incident> failovers(ClusterAlertFacts cluster) {

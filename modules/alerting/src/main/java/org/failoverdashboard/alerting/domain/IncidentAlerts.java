@@ -1,10 +1,11 @@
 package org.failoverdashboard.alerting.domain;
 
-import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
-import static org.failoverdashboard.alerting.api.Severity.WARNING;
-import static org.failoverdashboard.alerting.domain.AlertConditions.NO_DELAY;
-import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
-import static org.failoverdashboard.alerting.domain.AlertConditions.matchClusters;
+import static org.failoverdashboard.alerting.domain.AlertRule.NO_DELAY;
+import static org.failoverdashboard.alerting.domain.AlertRule.ONE_MINUTE;
+import static org.failoverdashboard.alerting.domain.AlertRule.critical;
+import static org.failoverdashboard.alerting.domain.AlertRule.warning;
+import static org.failoverdashboard.alerting.domain.RecoveryVerdict.closed;
+import static org.failoverdashboard.alerting.domain.RegionAlerts.REGION_LOST;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -14,16 +15,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.alerting.domain.AlertRule.Trait;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -31,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Alerts about primary failures, failovers and requested operations. */
 public final class IncidentAlerts {
-  static final String APPROVAL_PENDING = "approval-waits";
-  static final String FAILOVER = "failover";
 
   private static final DateTimeFormatter DATE_TIME_FORMAT =
       DateTimeFormatter.ofPattern("d MMM HH:mm 'UTC'", Locale.ENGLISH).withZone(ZoneOffset.UTC);
@@ -43,92 +39,108 @@ public final class IncidentAlerts {
   /** Most failovers finish within this time and then raise only a warning. */
   private static final Duration FAILOVER_GRACE_PERIOD = Duration.ofMillis(500);
 
-  static final List<AlertRule> RULES =
-      List.of(
-          new AlertRule(
-              "primary-lost",
-              CRITICAL,
-              FAILOVER_GRACE_PERIOD,
-              "a primary failure is confirmed and no node accepts writes",
-              "the cluster accepts writes again",
-              "Follow the failover on the incident page. If it is blocked, the failover-refused alert gives the reason.",
-              IncidentAlerts::matchLostPrimaries),
-          new AlertRule(
-              "failover-refused",
-              CRITICAL,
-              // Otherwise primary-lost would follow in a second message.
-              FAILOVER_GRACE_PERIOD,
-              "a primary has failed and a safety rule blocks the failover",
-              "a standby is promoted or the primary returns",
-              "Clients cannot write. Check the reason on the cluster page. Restore the"
-                  + " primary, or force a failover and accept the possible data loss.",
-              matchIncidents(
-                  cluster -> !isMonitorOnly(cluster) && !hasTwoPrimaries(cluster),
-                  IncidentAlerts::isBlocked,
-                  incident ->
-                      "Failover is blocked (%s): %s"
-                          .formatted(nextAction(incident), incident.phases().getLast().reason()))),
-          new AlertRule(
-              "not-replaced",
-              CRITICAL,
-              ONE_MINUTE,
-              "the primary of a monitor-only cluster has failed and its failover"
-                  + " manager has not promoted a standby",
-              "a standby is promoted or the primary returns",
-              "Clients cannot write. Check the cluster's failover manager. For Patroni,"
-                  + " run patronictl list and read the Patroni log on each host.",
-              matchIncidents(
-                  cluster -> isMonitorOnly(cluster) && !hasTwoPrimaries(cluster),
-                  incident -> incident.state() == Incident.State.BLOCKED,
-                  incident ->
-                      "Primary %s has failed and the external failover manager has not promoted a standby"
-                          .formatted(incident.oldPrimary()))),
-          new AlertRule(
-              APPROVAL_PENDING,
-              CRITICAL,
-              NO_DELAY,
-              "a requested failover can lose data and awaits approval by a second user",
-              "the request is approved, rejected or expired",
-              "The failover does not start without approval. Open any dashboard page,"
-                  + " review the possible data loss, and approve or reject the request before"
-                  + " it expires.",
-              IncidentAlerts::matchPendingApprovals),
-          new AlertRule(
-              "switchover-called-off",
-              WARNING,
-              NO_DELAY,
-              "a scheduled switchover did not run",
-              "another switchover is scheduled, or one hour has passed",
-              "The cluster is unchanged. Fix the cause, then schedule the switchover"
-                  + " again on the cluster page.",
-              IncidentAlerts::missedSwitchovers),
-          new AlertRule(
-              FAILOVER,
-              WARNING,
-              NO_DELAY,
+  static final AlertRule FAILOVER =
+      warning("failover", NO_DELAY)
+          .inClusters(cluster ->
+              matchFailover(cluster, it -> it.rtoMs() != null, IncidentAlerts::failoverSummary))
+          .texts(
               "a standby was promoted after a primary failure",
               "every standby streams from the new primary",
-              "Check the incident report for the cause and any data loss. Rejoin the"
-                  + " former primary as a standby if it does not rejoin automatically.",
-              matchIncidents(
-                  _ -> true,
-                  incident -> incident.rtoMs() != null,
-                  IncidentAlerts::failoverSummary)));
+              "Check the incident report for the cause and any data loss. Rejoin the former primary as a standby if it does not rejoin automatically.")
+          .recovers(ClusterRecovery::followed)
+          .coveredBy(REGION_LOST)
+          .traits(Trait.URGENT, Trait.PART_OF_INCIDENT)
+          .rank(10);
+
+  static final List<AlertRule> RULES =
+      List.of(
+          critical("primary-lost", FAILOVER_GRACE_PERIOD)
+              .inClusters(IncidentAlerts::matchLostPrimary)
+              .texts(
+                  "a primary failure is confirmed and no node accepts writes",
+                  "the cluster accepts writes again",
+                  "Follow the failover on the incident page. If it is blocked, the failover-refused alert gives the reason.")
+              .recovers(ClusterRecovery::workingPrimary)
+              .coveredBy(REGION_LOST, Duration.ofSeconds(20))
+              .traits(Trait.URGENT, Trait.PART_OF_INCIDENT)
+              .rank(8),
+          // Otherwise primary-lost would follow in a second message.
+          critical("failover-refused", FAILOVER_GRACE_PERIOD)
+              .inClusters(IncidentAlerts::matchRefusal)
+              .texts(
+                  "a primary has failed and a safety rule blocks the failover",
+                  "a standby is promoted or the primary returns",
+                  "Clients cannot write. Check the reason on the cluster page. Restore the primary, or force a failover and accept the possible data loss.")
+              .recovers(ClusterRecovery::workingPrimary)
+              .traits(Trait.URGENT, Trait.PART_OF_INCIDENT)
+              .rank(6),
+          critical("not-replaced", ONE_MINUTE)
+              .inClusters(IncidentAlerts::matchNotReplaced)
+              .texts(
+                  "the primary of a monitor-only cluster has failed and its failover manager has not promoted a standby",
+                  "a standby is promoted or the primary returns",
+                  "Clients cannot write. Check the cluster's failover manager. For Patroni, run patronictl list and read the Patroni log on each host.")
+              .recovers(ClusterRecovery::workingPrimary)
+              .traits(Trait.PART_OF_INCIDENT)
+              .rank(7),
+          critical("approval-waits", NO_DELAY)
+              .inClusters(IncidentAlerts::matchApproval)
+              .texts(
+                  "a requested failover can lose data and awaits approval by a second user",
+                  "the request is approved, rejected or expired",
+                  "The failover does not start without approval. Open any dashboard page, review the possible data loss, and approve or reject the request before it expires.")
+              .ends(closed("The failover no longer awaits approval"))
+              .traits(Trait.URGENT)
+              .rank(4),
+          warning("switchover-called-off", NO_DELAY)
+              .inClusters(IncidentAlerts::matchMissedSwitchover)
+              .texts(
+                  "a scheduled switchover did not run",
+                  "another switchover is scheduled, or one hour has passed",
+                  "The cluster is unchanged. Fix the cause, then schedule the switchover again on the cluster page.")
+              .ends(closed("The missed switchover was rescheduled, or is an hour old")),
+          FAILOVER,
+          warning("loss-unreviewed", NO_DELAY)
+              .inClusters(IncidentAlerts::matchDataLoss)
+              .texts(
+                  "a failover lost acknowledged commits, or a loss cannot be ruled out",
+                  "a user has reviewed the loss",
+                  "Open the incident and check its lost transactions. Restore the data that you need, then select Mark as reviewed.")
+              .ends(closed("The data loss no longer awaits a review"))
+              .rank(11));
 
   private IncidentAlerts() {}
 
-  private static Stream<AlertMatch> matchLostPrimaries(AlertFacts facts) {
+  private static Optional<AlertMatch> matchLostPrimary(
+      AlertFacts facts, ClusterAlertFacts cluster) {
+    Function<Incident, String> summary =
+        incident ->
+            "Primary %s has failed".formatted(incident.oldPrimary())
+                + incident
+                    .replayProgress(facts.at())
+                    .map(it -> ". The failover is in progress: " + it)
+                    .orElse("");
+    return matchFailover(cluster, IncidentAlerts::lacksPrimary, summary)
+        .filter(_ -> !hasTwoPrimaries(cluster) && !commitsResumed(cluster));
+  }
 
-    return matchIncidents(
-            cluster -> !hasTwoPrimaries(cluster) && !commitsResumed(cluster),
-            IncidentAlerts::lacksPrimary,
-            incident ->
-                "Primary %s has failed".formatted(incident.oldPrimary())
-                    + incident
-                        .replayProgress(facts.at())
-                        .map(it -> ". The failover is in progress: " + it)
-                        .orElse(""))
-        .apply(facts);
+  private static Optional<AlertMatch> matchRefusal(ClusterAlertFacts cluster) {
+    Function<Incident, String> summary =
+        it ->
+            "Failover is blocked (%s): %s"
+                .formatted(nextAction(it), it.phases().getLast().reason());
+    return matchFailover(cluster, IncidentAlerts::isBlocked, summary)
+        .filter(_ -> !cluster.isMonitorOnly() && !hasTwoPrimaries(cluster));
+  }
+
+  private static Optional<AlertMatch> matchNotReplaced(ClusterAlertFacts cluster) {
+    String summary =
+        "Primary %s has failed and the external failover manager has not promoted a standby";
+    return matchFailover(
+            cluster,
+            it -> it.state() == Incident.State.BLOCKED,
+            it -> summary.formatted(it.oldPrimary()))
+        .filter(_ -> cluster.isMonitorOnly() && !hasTwoPrimaries(cluster));
   }
 
   static boolean isBlocked(Incident incident) {
@@ -152,41 +164,26 @@ public final class IncidentAlerts {
             .anyMatch(it -> isOpen(it) && it.reached(IncidentPhase.AWAITING_STANDBY).isPresent());
   }
 
-  /** Whether an external manager handles failover, which takes it some time. */
-  private static boolean isMonitorOnly(ClusterAlertFacts facts) {
-    Readiness readiness = facts.readiness();
-    return readiness != null && readiness.monitorOnly();
-  }
-
   /** Matches failovers only, because switchovers and drills are intentional. */
-  private static Function<AlertFacts, Stream<AlertMatch>> matchIncidents(
-      Predicate<ClusterAlertFacts> clusterFilter,
-      Predicate<Incident> incidentFilter,
-      Function<Incident, String> summarizer) {
-    return matchClusters(facts ->
-        facts.incidents().stream()
-            .filter(incident -> clusterFilter.test(facts))
-            .filter(incident -> incident.kind() == Incident.Kind.FAILOVER)
-            .filter(incidentFilter)
-            .findFirst()
-            .map(incident ->
-                facts
-                    .createMatchForNode(incident.oldPrimary(), summarizer.apply(incident))
-                    .inIncident(incident.id(), lostAt(incident).orElse(null))));
+  private static Optional<AlertMatch> matchFailover(
+      ClusterAlertFacts cluster, Predicate<Incident> filter, Function<Incident, String> summary) {
+    return cluster.incidents().stream()
+        .filter(it -> it.kind() == Incident.Kind.FAILOVER && filter.test(it))
+        .findFirst()
+        .map(it ->
+            cluster
+                .createMatchForNode(it.oldPrimary(), summary.apply(it))
+                .inIncident(it.id(), lostAt(it).orElse(null)));
   }
 
-  private static Stream<AlertMatch> matchPendingApprovals(AlertFacts alertFacts) {
-    return matchPerCluster(
-        alertFacts,
-        alertFacts.unapproved(),
-        Operation::cluster,
-        (facts, operation) ->
-            facts.createMatch(
-                null,
-                "%s requested a failover that can lose data. A second user must approve it%s"
-                    .formatted(
-                        operation.requestedBy().name(),
-                        formatApprovalDeadline(operation.approval()))));
+  private static Optional<AlertMatch> matchApproval(AlertFacts facts, ClusterAlertFacts cluster) {
+    return facts.unapproved().stream()
+        .filter(it -> it.cluster().equals(cluster.view().name()))
+        .findFirst()
+        .map(it ->
+            "%s requested a failover that can lose data. A second user must approve it%s"
+                .formatted(it.requestedBy().name(), formatApprovalDeadline(it.approval())))
+        .map(summary -> cluster.createMatch(null, summary));
   }
 
   private static String formatApprovalDeadline(Operation.@Nullable Approval approval) {
@@ -195,30 +192,15 @@ public final class IncidentAlerts {
         : " by " + DATE_TIME_FORMAT.format(approval.until()) + ": " + approval.loss();
   }
 
-  private static Stream<AlertMatch> missedSwitchovers(AlertFacts alertFacts) {
-    return matchPerCluster(
-        alertFacts,
-        alertFacts.calledOff(),
-        ScheduledSwitchover::cluster,
-        (facts, switchover) ->
-            facts.createMatch(
-                "The switchover scheduled for %s did not run: %s"
-                    .formatted(
-                        DATE_TIME_FORMAT.format(switchover.beginsAt()), switchover.outcome())));
-  }
-
-  /** Returns at most one match per cluster. */
-  private static <T> Stream<AlertMatch> matchPerCluster(
-      AlertFacts alertFacts,
-      List<T> items,
-      Function<T, String> cluster,
-      BiFunction<ClusterAlertFacts, T, AlertMatch> matchFactory) {
-    return alertFacts.clusters().stream()
-        .flatMap(facts ->
-            items.stream()
-                .filter(item -> cluster.apply(item).equals(facts.view().name()))
-                .limit(1)
-                .map(item -> matchFactory.apply(facts, item)));
+  private static Optional<AlertMatch> matchMissedSwitchover(
+      AlertFacts facts, ClusterAlertFacts cluster) {
+    return facts.calledOff().stream()
+        .filter(it -> it.cluster().equals(cluster.view().name()))
+        .findFirst()
+        .map(it ->
+            "The switchover scheduled for %s did not run: %s"
+                .formatted(DATE_TIME_FORMAT.format(it.beginsAt()), it.outcome()))
+        .map(cluster::createMatch);
   }
 
   private static String nextAction(Incident incident) {
@@ -244,7 +226,7 @@ public final class IncidentAlerts {
     return incident.reached(IncidentPhase.CONFIRMED);
   }
 
-  private static String failoverSummary(Incident incident) {
+  static String failoverSummary(Incident incident) {
     return "%s replaced %s as primary: %s without writes, %s"
         .formatted(
             incident.newPrimary(),
@@ -285,5 +267,25 @@ public final class IncidentAlerts {
   static boolean isLossless(Incident incident) {
     return Objects.equals(incident.rpoBytes(), 0L)
         && !Boolean.FALSE.equals(incident.lossExcluded());
+  }
+
+  private static Optional<AlertMatch> matchDataLoss(ClusterAlertFacts cluster) {
+    List<Incident> losses = cluster.unreviewedLosses();
+    if (losses.isEmpty()) {
+      return Optional.empty();
+    }
+    Incident latestLoss = losses.getFirst();
+    String cause =
+        losses.size() == 1
+            ? "The failover to " + latestLoss.newPrimary()
+            : losses.size() + " failovers";
+    String effect =
+        lostTransactions(latestLoss)
+            .map(amount -> " lost " + amount + " that may have been acknowledged")
+            .orElse(" may have lost acknowledged commits");
+    return Optional.of(
+        cluster
+            .createMatchForNode(latestLoss.oldPrimary(), cause + effect + ". Review the loss")
+            .inIncident(latestLoss.id(), latestLoss.startedAt()));
   }
 }

@@ -101,7 +101,7 @@ public final class LeaderlessAlerts {
 
   /** Another failover manager needs time for its own failover. */
   private Duration delay(ClusterView view) {
-    return isMonitorOnly.test(view.id()) ? AlertConditions.ONE_MINUTE : DELAY;
+    return isMonitorOnly.test(view.id()) ? AlertRule.ONE_MINUTE : DELAY;
   }
 
   private AlertMatch match(ClusterView view) {

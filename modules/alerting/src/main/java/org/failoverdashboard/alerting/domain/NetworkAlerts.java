@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.failover.api.RecordedDegradation;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
@@ -17,23 +16,29 @@ final class NetworkAlerts {
   private static final String UNTIL =
       "the measurements have been normal for about a minute, or can no longer be taken";
 
+  static final AlertRule REGION_DEGRADED =
+      rule(
+          "region-degraded",
+          "probes across all links of a region are slow or fail for about 30 s, or its replication streams lack bandwidth",
+          "Commits and clients in other regions can be slow. If the alert recommends an evacuation, start it on the region page or with failover evacuate. The preview shows the expected pause.",
+          FaultScope.REGION);
+
+  static final AlertRule NODE_DEGRADED =
+      rule(
+          "node-degraded",
+          "probes of one node are slow or fail for about 30 s, while its region is healthy",
+          "Check the load and the network interface of the node's host. If it is the primary, consider a switchover.",
+          FaultScope.NODE);
+
   static final List<AlertRule> RULES =
       List.of(
-          rule(
-              "region-degraded",
-              "probes across all links of a region are slow or fail for about 30 s, or its replication streams lack bandwidth",
-              "Commits and clients in other regions can be slow. If the alert recommends an evacuation, start it on the region page or with failover evacuate. The preview shows the expected pause.",
-              FaultScope.REGION),
+          REGION_DEGRADED,
           rule(
               "link-degraded",
               "probes between two regions are slow or fail for about 30 s, while both regions respond",
               "Replication across this link can lag or stop. Check the route between the regions. The overview shows the link's history.",
               FaultScope.LINK),
-          rule(
-              "node-degraded",
-              "probes of one node are slow or fail for about 30 s, while its region is healthy",
-              "Check the load and the network interface of the node's host. If it is the primary, consider a switchover.",
-              FaultScope.NODE),
+          NODE_DEGRADED,
           rule(
               "network-degraded",
               "probes are slow or fail for about 50 s, and the cause is at an instance or cannot be located",
@@ -44,20 +49,16 @@ final class NetworkAlerts {
   private NetworkAlerts() {}
 
   static boolean reports(Alert alert, FaultLocation location) {
-    return RULES.stream().anyMatch(it -> it.id().equals(alert.kind()))
+    return RULES.contains(AlertRules.of(alert))
         && (alert.subject().equals(location.label())
             || location.name().startsWith(alert.subject() + "/"));
   }
 
   private static AlertRule rule(String id, String when, String remedy, FaultScope... scopes) {
-    return new AlertRule(
-        id,
-        Severity.WARNING,
-        AlertConditions.NO_DELAY,
-        when,
-        UNTIL,
-        remedy,
-        facts ->
+    return AlertRule.warning(id, AlertRule.NO_DELAY)
+        .texts(when, UNTIL, remedy)
+        .ends(AlertRecovery::degradation)
+        .detect(facts ->
             facts.network().degradations().stream()
                 .filter(it -> List.of(scopes).contains(it.location().scope()))
                 .map(it -> match(it, facts))

@@ -27,31 +27,12 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
     OVER
   }
 
-  /** The order of kinds with the same severity and effect on writes. Others follow. */
-  private static final List<String> LEADING_KINDS =
-      List.of(
-          PrimaryAlerts.TWO_PRIMARIES,
-          AlertRules.REGION_LOST,
-          AlertRules.FAILOVER_UNAVAILABLE,
-          IncidentAlerts.APPROVAL_PENDING,
-          "primary-lacks-data",
-          "failover-refused",
-          "not-replaced",
-          "primary-lost",
-          RoutingAlerts.CLIENTS_MISROUTED,
-          DependentAlerts.LOCKED_OUT,
-          IncidentAlerts.FAILOVER,
-          DataLossAlerts.LOSS_UNREVIEWED);
-
   private static final Comparator<Alert> BY_URGENCY =
       Comparator.comparing((Alert alert) -> !alert.isOpen())
           .thenComparing(alert -> alert.outcome() != null && alert.outcome().recovered())
           .thenComparing(Alert::severity)
           .thenComparing(alert -> alert.clustersWithoutWrites().isEmpty())
-          .thenComparingInt(alert ->
-              LEADING_KINDS.contains(alert.kind())
-                  ? LEADING_KINDS.indexOf(alert.kind())
-                  : LEADING_KINDS.size())
+          .thenComparingInt(alert -> AlertRules.of(alert).rank())
           .thenComparing(alert ->
               alert.clusters().stream()
                   .noneMatch(it -> it.loss() == AffectedCluster.LossState.POSSIBLE))

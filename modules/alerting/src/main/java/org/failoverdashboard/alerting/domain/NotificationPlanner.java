@@ -307,7 +307,7 @@ public record NotificationPlanner(
 
   private boolean isUrgent(Alert alert) {
     return alert.isCurrent()
-        && AlertRules.URGENT_KINDS.contains(alert.kind())
+        && AlertRules.of(alert).has(AlertRule.Trait.URGENT)
         && !isInFailingRegion(alert);
   }
 

@@ -1,20 +1,22 @@
 package org.failoverdashboard.alerting.domain;
 
-import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
-import static org.failoverdashboard.alerting.api.Severity.WARNING;
-import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
-import static org.failoverdashboard.alerting.domain.AlertConditions.NO_DELAY;
-import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
-import static org.failoverdashboard.alerting.domain.AlertConditions.matchClusters;
+import static org.failoverdashboard.alerting.domain.AlertRule.FIVE_MINUTES;
+import static org.failoverdashboard.alerting.domain.AlertRule.NO_DELAY;
+import static org.failoverdashboard.alerting.domain.AlertRule.ONE_MINUTE;
+import static org.failoverdashboard.alerting.domain.AlertRule.critical;
+import static org.failoverdashboard.alerting.domain.AlertRule.warning;
+import static org.failoverdashboard.alerting.domain.NetworkAlerts.NODE_DEGRADED;
+import static org.failoverdashboard.alerting.domain.NetworkAlerts.REGION_DEGRADED;
+import static org.failoverdashboard.alerting.domain.RecoveryVerdict.closed;
+import static org.failoverdashboard.alerting.domain.RecoveryVerdict.recovered;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.alerting.domain.AlertRule.Trait;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -24,13 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Alerts about a primary that is unusable, stalled or slow. */
 final class PrimaryAlerts {
-  static final String NO_PRIMARY = "no-primary";
-  static final String TWO_PRIMARIES = "two-primaries";
-  static final String WRITES_STALLED = "writes-stalled";
-  static final String UNVERIFIED = "primary-unverified";
-  static final String SLOW = "slow";
-  static final String SLOW_COMMITS = "slow-commits";
-  static final String SLOWER_THAN_USUAL = "slower-than-usual";
 
   /** A probe reads only data that the server has in memory. */
   private static final Duration MAX_RESPONSE_TIME = Duration.ofSeconds(1);
@@ -57,106 +52,90 @@ final class PrimaryAlerts {
 
   static final List<AlertRule> RULES =
       List.of(
-          new AlertRule(
-              "primary-lacks-data",
-              CRITICAL,
-              NO_DELAY,
-              "a primary was started with an empty or outdated data directory",
-              "a standby is promoted, or the primary returns with its data",
-              "Clients are not routed to it. Attach the right volume, or fail over. If you restored it on purpose, put its standbys in maintenance and rebuild them.",
-              matchDiagnosis(it -> it.view().primaryLacksData())),
-          new AlertRule(
-              UNVERIFIED,
-              WARNING,
-              NO_DELAY,
-              "no standby replays the WAL of a restarted primary for 30 s, although one is able to",
-              "a standby replays it, or the standbys are in maintenance",
-              "Clients are still routed to the primary, but it may have started from an old snapshot. Check the standbys' logs, and compare the data before you rebuild any node.",
-              AlertConditions.matchFindings("primary-unverified")),
-          new AlertRule(
-              "not-monitored",
-              CRITICAL,
-              ONE_MINUTE,
-              "there is no current probe result for a cluster's primary",
-              "the primary is probed again",
-              "No failover can start. Check that the nodes are reachable, and look for monitoring errors in the log of this instance.",
-              matchDiagnosis(
-                  it -> it.diagnosis() == Diagnosis.Kind.UNKNOWN && !it.view().nodes().isEmpty())),
-          new AlertRule(
-              NO_PRIMARY,
-              CRITICAL,
-              ONE_MINUTE,
-              "no primary is usable, but no failure is confirmed",
-              "a primary is usable again",
-              "Clients may be unable to write. Check each node on the cluster page: it"
-                  + " may be starting, out of connections, or rejecting the monitoring user."
-                  + " If no standby responds either, the failure cannot be confirmed and no"
-                  + " automatic failover starts. Restore the primary or a standby.",
-              PrimaryAlerts::matchUnconfirmedFailures),
-          new AlertRule(
-              TWO_PRIMARIES,
-              CRITICAL,
-              Duration.ofSeconds(3),
-              "two nodes of a cluster accept writes (split brain); a former primary that cannot commit counts only if it is not fenced within 20 s",
-              "only one node accepts writes",
-              "Data can diverge. If one node is a former primary, stop PostgreSQL on it and keep the current primary. Otherwise block client access to one node and select the correct primary on the cluster page. Recover rows written to the other node manually.",
-              matchDiagnosis(
-                  it -> it.diagnosis() == Diagnosis.Kind.TWO_PRIMARIES && !it.fencingOnTime())),
-          new AlertRule(
-              WRITES_STALLED,
-              CRITICAL,
-              STALL_THRESHOLD,
-              "a primary responds but commits do not complete",
-              "commits complete again",
-              "Clients cannot commit. If a synchronous standby is down, restore it or remove it from synchronous_standby_names. If the standbys stream, check the bandwidth to them. Otherwise check the primary's disk.",
-              matchDiagnosis(it -> STALL_DIAGNOSES.contains(it.diagnosis()))),
-          new AlertRule(
-              SLOW,
-              WARNING,
-              ONE_MINUTE,
-              "a primary takes more than 1 s to respond to a probe",
-              "the primary responds within 1 s",
-              "Client queries may be slow too. Check the load on the primary's host and"
-                  + " the network path to it.",
-              matchClusters(PrimaryAlerts::matchSlowResponse)),
-          new AlertRule(
-              SLOW_COMMITS,
-              WARNING,
-              ONE_MINUTE,
-              "more than a quarter of a primary's write probes in 40 s take over 500 ms to commit",
-              "three quarters take at most 500 ms",
-              "Client writes are slow. Check the primary's disk. With synchronous"
-                  + " replication, also check write_lag and flush_lag in pg_stat_replication"
-                  + " for a slow network or standby disk.",
-              matchClusters(PrimaryAlerts::matchSlowCommits)),
-          new AlertRule(
-              SLOWER_THAN_USUAL,
-              WARNING,
-              FIVE_MINUTES,
-              "a primary's probe or commit latency is more than three times, and 20 ms"
-                  + " above, its level at the same hour on recent days",
-              "latency returns to normal",
-              "Clients may see higher latency. Compare with previous days on the"
-                  + " cluster page. Common causes are a new release, a rescheduled job, other"
-                  + " load on the host or a network change.",
-              matchClusters(PrimaryAlerts::matchSlowerThanUsual)));
+          critical("primary-lacks-data", NO_DELAY)
+              .inClusters(it -> it.diagnosisIf(it.view().primaryLacksData()))
+              .texts(
+                  "a primary was started with an empty or outdated data directory",
+                  "a standby is promoted, or the primary returns with its data",
+                  "Clients are not routed to it. Attach the right volume, or fail over. If you restored it on purpose, put its standbys in maintenance and rebuild them.")
+              .recovers(ClusterRecovery::workingPrimary)
+              .rank(5),
+          critical("not-monitored", ONE_MINUTE)
+              .inClusters(it ->
+                  it.diagnosisIf(
+                      it.diagnosis() == Diagnosis.Kind.UNKNOWN && !it.view().nodes().isEmpty()))
+              .texts(
+                  "there is no current probe result for a cluster's primary",
+                  "the primary is probed again",
+                  "No failover can start. Check that the nodes are reachable, and look for monitoring errors in the log of this instance.")
+              .recovers(_ -> recovered("Monitoring has resumed")),
+          critical("no-primary", ONE_MINUTE)
+              .inClusters(PrimaryAlerts::matchUnconfirmed)
+              .texts(
+                  "no primary is usable, but no failure is confirmed",
+                  "a primary is usable again",
+                  "Clients may be unable to write. Check each node on the cluster page: it may be starting, out of connections, or rejecting the monitoring user. If no standby responds either, the failure cannot be confirmed and no automatic failover starts. Restore the primary or a standby.")
+              .recovers(ClusterRecovery::workingPrimary)
+              .traits(Trait.PART_OF_INCIDENT),
+          critical("two-primaries", Duration.ofSeconds(3))
+              .inClusters(it ->
+                  it.diagnosisIf(
+                      it.diagnosis() == Diagnosis.Kind.TWO_PRIMARIES && !it.fencingOnTime()))
+              .texts(
+                  "two nodes of a cluster accept writes (split brain); a former primary that cannot commit counts only if it is not fenced within 20 s",
+                  "only one node accepts writes",
+                  "Data can diverge. If one node is a former primary, stop PostgreSQL on it and keep the current primary. Otherwise block client access to one node and select the correct primary on the cluster page. Recover rows written to the other node manually.")
+              .recovers(ClusterRecovery::singlePrimary)
+              .rank(1),
+          critical("writes-stalled", STALL_THRESHOLD)
+              .inClusters(it -> it.diagnosisIf(STALL_DIAGNOSES.contains(it.diagnosis())))
+              .texts(
+                  "a primary responds but commits do not complete",
+                  "commits complete again",
+                  "Clients cannot commit. If a synchronous standby is down, restore it or remove it from synchronous_standby_names. If the standbys stream, check the bandwidth to them. Otherwise check the primary's disk.")
+              .recovers(it -> it.onPrimary("Commits complete again"))
+              .traits(Trait.PART_OF_INCIDENT),
+          warning("slow", ONE_MINUTE)
+              .inClusters(PrimaryAlerts::matchSlowResponse)
+              .texts(
+                  "a primary takes more than 1 s to respond to a probe",
+                  "the primary responds within 1 s",
+                  "Client queries may be slow too. Check the load on the primary's host and the network path to it.")
+              .recovers(it -> it.onPrimary("The primary responds within 1 s"))
+              .coveredBy(REGION_DEGRADED, NODE_DEGRADED),
+          warning("slow-commits", ONE_MINUTE)
+              .inClusters(PrimaryAlerts::matchSlowCommits)
+              .texts(
+                  "more than a quarter of a primary's write probes in 40 s take over 500 ms to commit",
+                  "three quarters take at most 500 ms",
+                  "Client writes are slow. Check the primary's disk. With synchronous replication, also check write_lag and flush_lag in pg_stat_replication for a slow network or standby disk.")
+              .recovers(it ->
+                  it.cluster().commit() == null
+                      ? closed("Commit latency is no longer measured")
+                      : it.onPrimary("Commits take at most 500 ms"))
+              .coveredBy(REGION_DEGRADED, NODE_DEGRADED),
+          warning("slower-than-usual", FIVE_MINUTES)
+              .inClusters(PrimaryAlerts::matchSlowerThanUsual)
+              .texts(
+                  "a primary's probe or commit latency is more than three times, and 20 ms above, its level at the same hour on recent days",
+                  "latency returns to normal",
+                  "Clients may see higher latency. Compare with previous days on the cluster page. Common causes are a new release, a rescheduled job, other load on the host or a network change.")
+              .recovers(it ->
+                  it.cluster().usual() == null
+                      ? closed("There is no baseline to compare the latency with")
+                      : it.onPrimary("Latency is back to normal"))
+              .coveredBy(REGION_DEGRADED, NODE_DEGRADED));
 
   private PrimaryAlerts() {}
 
-  private static Function<AlertFacts, Stream<AlertMatch>> matchDiagnosis(
-      Predicate<ClusterAlertFacts> condition) {
-    return facts ->
-        facts.clusters().stream().filter(condition).map(ClusterAlertFacts::diagnosisMatch);
-  }
-
   /** Detached standbys may no longer confirm a failure, which primary-lost already reports. */
-  private static Stream<AlertMatch> matchUnconfirmedFailures(AlertFacts facts) {
+  private static Optional<AlertMatch> matchUnconfirmed(
+      AlertFacts facts, ClusterAlertFacts cluster) {
     Predicate<Incident> awaitsReplay =
         it -> IncidentAlerts.lostAt(it).isPresent() && it.replayProgress(facts.at()).isPresent();
-    return matchDiagnosis(it ->
-            UNUSABLE_DIAGNOSES.contains(it.diagnosis())
-                && it.incidents().stream().noneMatch(awaitsReplay))
-        .apply(facts);
+    return cluster.diagnosisIf(
+        UNUSABLE_DIAGNOSES.contains(cluster.diagnosis())
+            && cluster.incidents().stream().noneMatch(awaitsReplay));
   }
 
   private static Optional<AlertMatch> matchSlowResponse(ClusterAlertFacts cluster) {

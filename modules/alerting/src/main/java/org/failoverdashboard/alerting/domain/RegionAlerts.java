@@ -1,8 +1,8 @@
 package org.failoverdashboard.alerting.domain;
 
-import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
-import static org.failoverdashboard.alerting.domain.AlertConditions.NO_DELAY;
-import static org.failoverdashboard.alerting.domain.AlertRules.REGION_LOST;
+import static org.failoverdashboard.alerting.domain.AlertRule.NO_DELAY;
+import static org.failoverdashboard.alerting.domain.AlertRule.critical;
+import static org.failoverdashboard.alerting.domain.RecoveryVerdict.closed;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -29,35 +31,30 @@ public final class RegionAlerts {
   /** The same after a failed rejoin, which may mean that its host is lost. */
   private static final Duration REJOIN_RETRY_TIME = Duration.ofMinutes(1);
 
+  static final AlertRule REGION_LOST =
+      critical("region-lost", Duration.ofSeconds(2))
+          .detect(RegionAlerts::lostRegions)
+          .texts(
+              "no node in a region responds to any instance outside it, while another region does; the region is not evacuated and has at least two nodes that are neither in maintenance nor stopped for a rejoin",
+              "a node in the region responds",
+              "Open the overview, and start with the clusters that have no writes. Each cluster that needs a decision gets its own alert.")
+          .ends(AlertRecovery::region)
+          .rank(2);
+
   static final List<AlertRule> RULES =
       List.of(
-          new AlertRule(
-              REGION_LOST,
-              CRITICAL,
-              Duration.ofSeconds(2),
-              "no node in a region responds to any instance outside it, while another region does; the region is"
-                  + " not evacuated and has at least two nodes that are neither in maintenance nor stopped for a rejoin",
-              "a node in the region responds",
-              "Open the overview, and start with the clusters that have no writes. Each cluster that needs a decision gets its own alert.",
-              RegionAlerts::lostRegions),
-          new AlertRule(
-              "storm-brake",
-              CRITICAL,
-              NO_DELAY,
-              "so many clusters fail at once that the mass-failover circuit breaker trips",
-              "the circuit breaker is released",
-              "Only lossless failovers that several instances confirm still run. First check the network of the"
-                  + " Failover Dashboard instances. If the failures are real, release the"
-                  + " circuit breaker on the overview.",
-              facts ->
-                  Stream.ofNullable(facts.massFailure())
-                      .map(massFailure ->
-                          AlertMatch.withoutCluster(
-                              "fleet",
-                              null,
-                              "The mass-failover circuit breaker has suspended automatic"
-                                  + " failover: "
-                                  + massFailure.describe()))));
+          REGION_LOST,
+          critical(ManualFailoverRequest.CIRCUIT_BREAKER, NO_DELAY)
+              .inFleet(facts ->
+                  facts.massFailure() == null
+                      ? null
+                      : "The mass-failover circuit breaker has suspended automatic failover: "
+                          + facts.massFailure().describe())
+              .texts(
+                  "so many clusters fail at once that the mass-failover circuit breaker trips",
+                  "the circuit breaker is released",
+                  "Only lossless failovers that several instances confirm still run. First check the network of the Failover Dashboard instances. If the failures are real, release the circuit breaker on the overview.")
+              .ends(closed("The mass-failover circuit breaker is released")));
 
   private RegionAlerts() {}
 
@@ -99,8 +96,7 @@ public final class RegionAlerts {
     boolean hasFailed =
         cluster
             .findings()
-            .anyMatch(it ->
-                it.check().equals(StandbyAlerts.REJOIN_FAILED) && node.name().equals(it.node()));
+            .anyMatch(it -> it.has(Condition.Trait.FAILED_REJOIN) && node.name().equals(it.node()));
     return respondedAt != null
         && respondedAt.plus(hasFailed ? REJOIN_RETRY_TIME : REJOIN_TIME).isAfter(now)
         && cluster

@@ -7,9 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.failoverdashboard.alerting.api.AlertOutcome;
+import org.failoverdashboard.alerting.domain.AlertRule;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
-import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
+import org.failoverdashboard.alerting.domain.InstanceAlerts;
 import org.failoverdashboard.alerting.domain.LeaderlessAlerts;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
@@ -76,9 +77,9 @@ final class ControlDatabaseOutageNotifier {
   void report(List<ClusterView> clusters) {
     leaderless
         .evaluate(clusters, instanceRegistry.all(), peerViews.all(), time.nanoTime())
-        .forEach(match -> alerts.open(AlertRules.FAILOVER_UNAVAILABLE, match));
+        .forEach(match -> alerts.open(InstanceAlerts.FAILOVER_UNAVAILABLE, match));
     alerts.end(
-        AlertRules.FAILOVER_UNAVAILABLE,
+        InstanceAlerts.FAILOVER_UNAVAILABLE,
         name ->
             clusters.stream()
                 .filter(it -> it.name().equals(name))
@@ -101,10 +102,10 @@ final class ControlDatabaseOutageNotifier {
       leaderName = leader.get().name();
       outageStartNanos = null;
       alerts.end(
-          AlertRules.DATABASE_UNAVAILABLE,
+          InstanceAlerts.DATABASE_UNAVAILABLE,
           _ -> Optional.of(new AlertOutcome(true, "The control database is available again")));
       alerts.end(
-          AlertRules.TASK_STALLED,
+          InstanceAlerts.TASK_STALLED,
           _ ->
               Optional.of(
                   new AlertOutcome(
@@ -132,7 +133,7 @@ final class ControlDatabaseOutageNotifier {
               : "The control database is unavailable.");
     } else {
       notifyIfDue(
-          AlertRules.TASK_STALLED,
+          InstanceAlerts.TASK_STALLED,
           _ ->
               "Alerts cannot be evaluated. "
                   + (sql == null
@@ -148,7 +149,7 @@ final class ControlDatabaseOutageNotifier {
    */
   void onUnavailable(String reason) {
     notifyIfDue(
-        AlertRules.DATABASE_UNAVAILABLE,
+        InstanceAlerts.DATABASE_UNAVAILABLE,
         wasLeader ->
             (wasLeader
                     ? "No failover can be started. "
@@ -160,7 +161,7 @@ final class ControlDatabaseOutageNotifier {
   /**
    * @param summary builds the summary, given whether this instance was the leader
    */
-  private void notifyIfDue(String kind, Function<Boolean, String> summary) {
+  private void notifyIfDue(AlertRule kind, Function<Boolean, String> summary) {
     if (outageStartNanos == null) {
       outageStartNanos = time.nanoTime();
     }

@@ -31,7 +31,6 @@ import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.api.SilenceForm;
 import org.failoverdashboard.alerting.domain.AlertRouter;
 import org.failoverdashboard.alerting.domain.AlertRule;
-import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.AlertScopeValidator;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
@@ -329,8 +328,7 @@ final class StoredChannels implements ChannelService {
     return transactions.run(connection -> {
       List<String> names = rows.names(connection);
       AlertRouter alertRouter = AlertRouter.among(Set.copyOf(names), rows.routes(connection));
-      if (row.id().equals(AlertRules.DATABASE_UNAVAILABLE)
-          || row.id().equals(AlertRules.FAILOVER_UNAVAILABLE)) {
+      if (row.has(AlertRule.Trait.UNSTORED)) {
         // Routes cannot be read during a control database outage.
         return names.stream().map(name -> new AlertRecipient(name, 0)).toList();
       }

@@ -23,6 +23,7 @@ import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.AlertRouter;
+import org.failoverdashboard.alerting.domain.AlertRule;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
@@ -82,17 +83,19 @@ final class UnstoredAlerts {
   }
 
   /** Opens a critical alert, unless it is open. */
-  synchronized void open(String kind, AlertMatch match) {
+  synchronized void open(AlertRule kind, AlertMatch match) {
     if (alerts.values().stream()
-        .noneMatch(
-            it -> it.isOpen() && it.kind().equals(kind) && it.subject().equals(match.subject()))) {
+        .noneMatch(it ->
+            it.isOpen()
+                && AlertRules.of(it).equals(kind)
+                && it.subject().equals(match.subject()))) {
       UUID id = idGenerator.next();
       alerts.put(
           id,
           new Alert(
               id,
               match.subject(),
-              kind,
+              kind.id(),
               Severity.CRITICAL,
               match.summary(),
               match.cluster(),
@@ -105,14 +108,14 @@ final class UnstoredAlerts {
               List.of(),
               null,
               null,
-              AlertRules.remedy(kind).orElse(null)));
+              kind.remedy()));
     }
   }
 
   /** Ends each open alert of that kind whose subject has an outcome. */
-  synchronized void end(String kind, Function<String, Optional<AlertOutcome>> outcomes) {
+  synchronized void end(AlertRule kind, Function<String, Optional<AlertOutcome>> outcomes) {
     alerts.replaceAll((_, alert) ->
-        alert.isOpen() && alert.kind().equals(kind)
+        alert.isOpen() && AlertRules.of(alert).equals(kind)
             ? outcomes
                 .apply(alert.subject())
                 .map(it -> alert.withOutcome(it).endedAt(time.now()))

@@ -8,6 +8,7 @@ import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -18,9 +19,12 @@ class AlertConflictsTest {
   void blockedCommitsAreNotReportedAsAcknowledged() {
     Finding unmetGoal =
         new Finding(
-            "synchronous-goal-unmet", Finding.Severity.WORTH_KNOWING, "orders-1", "", "", null);
+            ReadinessTable.find("synchronous-goal-unmet").orElseThrow(),
+            Finding.Severity.WORTH_KNOWING,
+            "orders-1",
+            "");
     Readiness readiness =
-        new Readiness(Fleets.START_TIME, 0, "orders-1", false, List.of(unmetGoal), List.of());
+        new Readiness(Fleets.START_TIME, 0, "orders-1", false, List.of(unmetGoal));
 
     ClusterAlertFacts stalled =
         Fleets.clusterFacts(cluster(Kind.COMMITS_STALLED).view(), readiness);
@@ -70,7 +74,7 @@ class AlertConflictsTest {
 
   private static List<String> matchingRuleIds(ClusterAlertFacts cluster) {
     return AlertRules.RULES.stream()
-        .filter(rule -> rule.hits().apply(Fleets.facts(cluster)).findAny().isPresent())
+        .filter(rule -> rule.matches(Fleets.facts(cluster)).findAny().isPresent())
         .map(AlertRule::id)
         .toList();
   }

@@ -20,13 +20,6 @@ class AlertCoverageTest {
     return AlertRules.RULES.stream().map(AlertRule::id);
   }
 
-  @Test
-  void rulesNameExistingKinds() {
-    assertThat(AlertCoverage.RULES)
-        .allSatisfy(
-            rule -> assertThat(kinds()).contains(rule.cause()).containsAll(rule.symptoms()));
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {

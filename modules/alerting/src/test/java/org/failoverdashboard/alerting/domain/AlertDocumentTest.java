@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.junit.jupiter.api.Test;
 
 /** Checks the alert reference in the manual against the code. */
@@ -50,7 +51,16 @@ class AlertDocumentTest {
             formatDelay(kind.steady()),
             kind.until(),
             formatCauses(kind),
-            kind.remedy());
+            formatRemedy(kind));
+  }
+
+  private static String formatRemedy(AlertRule kind) {
+    String remedies =
+        ReadinessTable.conditions().stream()
+            .filter(it -> it.alert() != null && it.alert().id().equals(kind.id()))
+            .map(it -> "- Finding `%s`: %s".formatted(it.id(), it.remedy()))
+            .collect(Collectors.joining("\n"));
+    return remedies.isEmpty() ? kind.remedy() : remedies;
   }
 
   private static String formatDelay(Duration delay) {
@@ -67,11 +77,10 @@ class AlertDocumentTest {
 
   private static String formatCauses(AlertRule kind) {
     String causes =
-        AlertCoverage.RULES.stream()
-            .filter(it -> it.symptoms().contains(kind.id()))
+        kind.causes().stream()
             .map(it ->
                 "`"
-                    + it.cause()
+                    + it.rule().id()
                     + "`"
                     + (it.limit() == null ? "" : formatDelay(it.limit()).replace("after", "for")))
             .collect(Collectors.joining(" or "));

@@ -31,15 +31,7 @@ class AlertEvaluatorTest {
   private final List<Alert> openAlerts = new ArrayList<>();
   private final AlertEvaluator evaluator =
       new AlertEvaluator(
-          List.of(
-              new AlertRule(
-                  "slow",
-                  Severity.WARNING,
-                  Duration.ofSeconds(60),
-                  "",
-                  "",
-                  "",
-                  _ -> matches.stream())));
+          List.of(AlertRule.warning("slow", Duration.ofSeconds(60)).detect(_ -> matches.stream())));
 
   @Test
   void briefRecoveryJustAfterOpeningDoesNotResolve() {
@@ -209,7 +201,7 @@ class AlertEvaluatorTest {
   /** This instance can no longer reach any region. That is no evidence of a recovery. */
   @Test
   void keepsRegionAlertOpenWhenAllRegionsAreLost() {
-    Alert regionAlert = Fleets.alert("region a", AlertRules.REGION_LOST, Severity.CRITICAL, 0);
+    Alert regionAlert = Fleets.alert("region a", "region-lost", Severity.CRITICAL, 0);
     AlertFacts isolatedFacts =
         Fleets.facts(
             Fleets.cluster("orders", Diagnosis.Kind.UNKNOWN, NodeState.DOWN, NodeState.DOWN),
@@ -220,7 +212,7 @@ class AlertEvaluatorTest {
 
   @Test
   void maintenanceDoesNotResolveRegionAlert() {
-    Alert regionAlert = Fleets.alert("region a", AlertRules.REGION_LOST, Severity.CRITICAL, 0);
+    Alert regionAlert = Fleets.alert("region a", "region-lost", Severity.CRITICAL, 0);
     AlertFacts maintenanceFacts =
         Fleets.facts(
             Fleets.cluster(
@@ -321,7 +313,7 @@ class AlertEvaluatorTest {
   }
 
   private static Alert alert(String summary) {
-    return withSummary(Fleets.alert("orders", "slow", Severity.WARNING, 0), summary);
+    return withSummary(Fleets.alert("orders", "slow", Severity.WARNING, 0), summary).withRemedy("");
   }
 
   private static Alert withSummary(Alert alert, String summary) {

@@ -10,10 +10,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
+import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.api.Dependent;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.TrackedDependent;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,9 +32,8 @@ class AlertRecoveryTest {
 
   static Stream<String> storedKinds() {
     return AlertRules.RULES.stream()
-        .map(AlertRule::id)
-        .filter(it ->
-            !Set.of(AlertRules.DATABASE_UNAVAILABLE, AlertRules.FAILOVER_UNAVAILABLE).contains(it));
+        .filter(it -> !it.has(AlertRule.Trait.UNSTORED))
+        .map(AlertRule::id);
   }
 
   @ParameterizedTest
@@ -72,12 +73,15 @@ class AlertRecoveryTest {
     assertThat(assess("clients-misrouted").outcome().recovered()).isTrue();
     orders.findings.add(
         new Finding(
-            "load-balancer-lost",
+            ReadinessTable.find("load-balancer-lost").orElseThrow(),
             Finding.Severity.HOLDS_WRITES_UP,
+            null,
             null,
             "Polls have stopped.",
             "",
-            null));
+            null,
+            List.of(),
+            Set.of(Condition.Input.POLLS)));
     assertThat(assess("clients-misrouted"))
         .isEqualTo(RecoveryVerdict.closed("No recovery can be confirmed. Polls have stopped."));
   }
@@ -92,7 +96,7 @@ class AlertRecoveryTest {
             TrackedDependent.DependentStatus.ACTIVE,
             later,
             Instant.EPOCH);
-    Alert alert = alert("load-balancer-lost").withState(proxy.describe(), List.of(), null, null);
+    Alert alert = with(alert("load-balancer-lost"), Alert::subject, "orders/" + proxy.name());
     var checked = Fleets.clusterFacts(orders.facts().view(), Readiness.NO_FINDINGS);
     var returned = with(checked, ClusterAlertFacts::dependents, List.of(active));
 

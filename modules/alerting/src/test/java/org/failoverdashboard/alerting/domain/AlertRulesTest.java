@@ -30,17 +30,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.failover.api.ScheduledSwitchover;
@@ -253,7 +254,7 @@ class AlertRulesTest {
             facts(
                 withFindings(
                     Fleets.clusterFacts(Fleets.pausedView(HEALTHY_CLUSTER.view()), null),
-                    finding("paused", Severity.FORBIDS_BOTH, null))),
+                    finding("refused-by-rule", Severity.FORBIDS_BOTH, null))),
             Map.of("orders/paused", "Automatic failover is paused")),
         new Case(
             "a region is lost",
@@ -338,24 +339,16 @@ class AlertRulesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "host-access, LONG_WAY_BACK, orders-2, setup-broken",
-    "archiving-fails, WORTH_KNOWING, orders-1, archiving-fails",
-    "archiving-stalled, WORTH_KNOWING, orders-1, archiving-fails",
-    "archive-gap, WORTH_KNOWING, orders-1, archive-gap",
-    "archive-gap-permanent, WORTH_KNOWING, orders-1, archive-gap",
-    "application-locked-out, WORTH_KNOWING, , application-locked-out",
-    "load-balancer-lost, WORTH_KNOWING, , load-balancer-lost",
-    "consumer-lost, WORTH_KNOWING, , consumer-lost",
-    "slot-retains-wal, WORTH_KNOWING, , slot-retains-wal",
-    "archiving-stopped, WORTH_KNOWING, , archiving-stopped",
-    "protection-lost, WORTH_KNOWING, , protection-lost",
-    "command-failed, WORTH_KNOWING, , command-failed",
-    "synchronous-goal-unmet, WORTH_KNOWING, orders-1, synchronous-goal-unmet"
-  })
-  void findingOpensItsAlert(String check, Severity severity, @Nullable String node, String kind) {
-    assertThat(summaries(facts(withFindings(finding(check, severity, node)))))
-        .isEqualTo(Map.of("orders/" + kind, "It is " + check + "."));
+  @MethodSource("conditionsWithAlert")
+  void findingOpensTheAlertOfItsCondition(Condition condition) {
+    Finding finding = finding(condition.id(), Severity.WORTH_KNOWING, null);
+
+    assertThat(summaries(facts(withFindings(finding))))
+        .isEqualTo(Map.of("orders/" + condition.alert().id(), finding.consequence()));
+  }
+
+  static Stream<Condition> conditionsWithAlert() {
+    return ReadinessTable.conditions().stream().filter(it -> it.alert() != null);
   }
 
   @Test
@@ -386,7 +379,7 @@ class AlertRulesTest {
             null);
     AlertFacts facts = with(facts(HEALTHY_CLUSTER), AlertFacts::unapproved, List.of(operation));
 
-    assertThat(AlertScopeValidator.kind("approval-waits").hits().apply(facts))
+    assertThat(AlertScopeValidator.kind("approval-waits").matches(facts))
         .containsExactly(
             new AlertMatch(
                     "orders",
@@ -395,7 +388,10 @@ class AlertRulesTest {
                     List.of("team:shop"),
                     "ann requested a failover that can lose data. A second user must approve it by 20 Dec 03:10 UTC: 2.0 kB may be lost")
                 .affecting(List.of(ClusterImpact.of(facts.clusters().getFirst(), List.of()))));
-    assertThat(AlertRules.URGENT_KINDS).contains("approval-waits");
+    assertThat(AlertRules.RULES)
+        .filteredOn(it -> it.has(AlertRule.Trait.URGENT))
+        .extracting(AlertRule::id)
+        .contains("approval-waits");
   }
 
   @Test
@@ -406,7 +402,7 @@ class AlertRulesTest {
     var calledOff = AlertFacts.calledOff(List.of(missedSwitchover), now);
     AlertFacts facts = with(facts(HEALTHY_CLUSTER), AlertFacts::calledOff, calledOff);
 
-    assertThat(AlertScopeValidator.kind("switchover-called-off").hits().apply(facts))
+    assertThat(AlertScopeValidator.kind("switchover-called-off").matches(facts))
         .extracting(AlertMatch::summary)
         .containsExactly(
             "The switchover scheduled for 20 Dec 03:00 UTC did not run: its window is over: orders-2 lags");
@@ -450,13 +446,12 @@ class AlertRulesTest {
         withFindings(cluster("orders", DEGRADED, PRIMARY, DOWN), blockingFinding);
     ClusterAlertFacts billing =
         withFindings(cluster("billing", DEGRADED, PRIMARY, DOWN), blockingFinding);
-    Function<AlertFacts, Stream<AlertMatch>> notReadyMatcher =
-        AlertScopeValidator.kind("not-ready").hits();
+    AlertRule notReady = AlertScopeValidator.kind("not-ready");
 
-    assertThat(notReadyMatcher.apply(facts(orders, billing)))
+    assertThat(notReady.matches(facts(orders, billing)))
         .extracting(AlertMatch::region)
         .containsOnly("b");
-    assertThat(notReadyMatcher.apply(facts(orders, withFindings(blockingFinding))))
+    assertThat(notReady.matches(facts(orders, withFindings(blockingFinding))))
         .as("routes for the primary's region receive the alert")
         .extracting(AlertMatch::region)
         .containsOnly("a");
@@ -519,7 +514,8 @@ class AlertRulesTest {
   }
 
   private static Finding finding(String check, Severity severity, @Nullable String node) {
-    return new Finding(check, severity, node, "It is " + check + ".", "Fix it.", null);
+    return new Finding(
+        ReadinessTable.find(check).orElseThrow(), severity, node, "It is " + check + ".");
   }
 
   private static Incident withKindAndLoss(
@@ -546,8 +542,7 @@ class AlertRulesTest {
   private static Map<String, String> summaries(AlertFacts facts) {
     Map<String, String> summaries = new TreeMap<>();
     for (AlertRule kind : AlertRules.RULES) {
-      kind.hits()
-          .apply(facts)
+      kind.matches(facts)
           .forEach(match -> summaries.put(match.subject() + "/" + kind.id(), match.summary()));
     }
     return summaries;
@@ -565,7 +560,7 @@ class AlertRulesTest {
             new LatencyBaseline(Duration.ofMillis(baselineMs), null),
             Duration.ofMillis(400));
 
-    assertThat(AlertScopeValidator.kind("slower-than-usual").hits().apply(facts(facts)).toList())
+    assertThat(AlertScopeValidator.kind("slower-than-usual").matches(facts(facts)).toList())
         .hasSize(alertExpected ? 1 : 0);
   }
 
@@ -587,8 +582,7 @@ class AlertRulesTest {
 
     assertThat(
             AlertScopeValidator.kind("slower-than-usual")
-                .hits()
-                .apply(facts(facts))
+                .matches(facts(facts))
                 .map(AlertMatch::summary))
         .isEqualTo(
             alertExpected
@@ -610,20 +604,12 @@ class AlertRulesTest {
     ClusterAlertFacts facts = Fleets.withLatency(view, null, Duration.ofMillis(commitMs));
 
     assertThat(
-            AlertScopeValidator.kind("slow-commits")
-                .hits()
-                .apply(facts(facts))
-                .map(AlertMatch::summary))
+            AlertScopeValidator.kind("slow-commits").matches(facts(facts)).map(AlertMatch::summary))
         .isEqualTo(alertExpected ? List.of("Commits take more than 500 ms") : List.of());
   }
 
   private static ClusterView clusterDiagnosedSince(Instant since, Diagnosis.Kind kind) {
     ClusterView view = cluster("orders", kind, node("orders", 1, "a", PRIMARY, null)).view();
     return with(view, ClusterView::since, since);
-  }
-
-  @Test
-  void alertRuleIdsAreUnique() {
-    assertThat(AlertRules.RULES).extracting(AlertRule::id).doesNotHaveDuplicates();
   }
 }

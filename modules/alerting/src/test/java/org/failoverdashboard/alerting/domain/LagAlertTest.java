@@ -25,8 +25,7 @@ class LagAlertTest {
                 laggingNode(2, LagCause.REPLAY_DELAYED),
                 laggingNode(3, LagCause.NETWORK)));
 
-    assertThat(
-            AlertScopeValidator.kind("lag").hits().apply(facts).map(AlertRule.AlertMatch::summary))
+    assertThat(AlertScopeValidator.kind("lag").matches(facts).map(AlertRule.AlertMatch::summary))
         .containsExactly(
             "orders-3 is 7 min behind. Cause: Network. Evidence. Catches up in about 1 min 30 s.");
   }

@@ -38,7 +38,7 @@ class LostRegionAlertsTest {
   private static List<String> kinds(int second, ClusterAlertFacts... clusters) {
     AlertFacts facts = Fleets.facts(Fleets.START_TIME.plusSeconds(second), Set.of(), clusters);
     return AlertRules.RULES.stream()
-        .filter(rule -> rule.hits().apply(facts).findAny().isPresent())
+        .filter(rule -> rule.matches(facts).findAny().isPresent())
         .map(AlertRule::id)
         .toList();
   }

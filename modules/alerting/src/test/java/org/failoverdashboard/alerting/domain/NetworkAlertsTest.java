@@ -105,7 +105,7 @@ class NetworkAlertsTest {
             .toList();
     var facts = Fleets.facts(Fleets.START_TIME, Set.of(), clusters, List.of(peer), network);
     return AlertRules.RULES.stream()
-        .flatMap(rule -> rule.hits().apply(facts).map(it -> it.subject() + "/" + rule.id()))
+        .flatMap(rule -> rule.matches(facts).map(it -> it.subject() + "/" + rule.id()))
         .toList();
   }
 }

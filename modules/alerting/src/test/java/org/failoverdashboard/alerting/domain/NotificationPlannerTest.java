@@ -187,7 +187,7 @@ class NotificationPlannerTest {
   }
 
   private static Alert lostRegionAlert() {
-    Alert alert = alert("region a", AlertRules.REGION_LOST, CRITICAL, 0);
+    Alert alert = alert("region a", "region-lost", CRITICAL, 0);
     return with(with(alert, Alert::cluster, null), Alert::tags, List.of());
   }
 

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -95,12 +96,10 @@ final class ScriptedCluster {
     String node = name + "-" + formerPrimary;
     findings.add(
         new Finding(
-            "rejoin-failed",
+            ReadinessTable.find("rejoin-failed").orElseThrow(),
             Finding.Severity.LONG_WAY_BACK,
             node,
-            node + " could not rejoin: No route to host.",
-            "",
-            null));
+            node + " could not rejoin: No route to host."));
   }
 
   void rejoin() {

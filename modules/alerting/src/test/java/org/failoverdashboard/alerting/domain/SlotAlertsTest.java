@@ -85,7 +85,7 @@ class SlotAlertsTest {
   void alertStaysOpenWhileWalPositionIsUnknown() {
     StandbyRetention retention =
         new StandbyRetention("orders-2", SOURCE, false, null, null, null, null, null);
-    Alert alert = with(Fleets.lagAlert("orders-2 needs WAL"), Alert::kind, SlotAlerts.WAL_LOST);
+    Alert alert = with(Fleets.lagAlert("orders-2 needs WAL"), Alert::kind, "wal-lost");
 
     assertThat(new AlertRecovery(facts(retention, NodeState.DOWN, 0, 0, 0)).assess(alert).ends())
         .isFalse();
@@ -93,7 +93,7 @@ class SlotAlertsTest {
 
   private static List<String> alerts(AlertFacts facts) {
     return SlotAlerts.RULES.stream()
-        .flatMap(rule -> rule.hits().apply(facts).map(it -> rule.id() + ": " + it.summary()))
+        .flatMap(rule -> rule.matches(facts).map(it -> rule.id() + ": " + it.summary()))
         .toList();
   }
 

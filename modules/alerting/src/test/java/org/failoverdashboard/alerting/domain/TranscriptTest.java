@@ -9,12 +9,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.api.ChannelType;
+import org.failoverdashboard.core.api.Condition;
+import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.failover.api.RecordedDegradation;
 import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
@@ -78,6 +83,26 @@ class TranscriptTest {
     assertThat(system.transcript("chat"))
         .contains("lost at least 112 transactions that may have been acknowledged")
         .doesNotContain("no data");
+  }
+
+  @Test
+  void eachLockedOutApplicationIsSent() {
+    Condition lockedOut = ReadinessTable.find("application-locked-out").orElseThrow();
+    for (String user : List.of("shop", "wiki")) {
+      orders.findings.add(
+          new Finding(
+              lockedOut, lockedOut.severity(), null, user, user, "", null, List.of(), Set.of()));
+      system.run(30);
+    }
+
+    assertThat(headlinesAfter(0))
+        .containsExactly(
+            "Critical: orders: Some clients cannot write. shop.",
+            "Critical: orders: Some clients cannot write. wiki.");
+  }
+
+  private Stream<String> headlinesAfter(int count) {
+    return system.notifications("chat").stream().skip(count).map(Notification::headline);
   }
 
   private void failOverIsolatedPrimary(long commitsAfterFork) {

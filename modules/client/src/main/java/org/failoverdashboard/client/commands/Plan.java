@@ -10,6 +10,7 @@ import static org.failoverdashboard.client.commands.Fields.text;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.failoverdashboard.client.Table;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.readiness.SwitchoverChecks;
 
 /**
  * The server's dry run of an operation.
@@ -57,11 +58,10 @@ record Plan(String description, boolean allowed) {
   }
 
   private static String overrideOption(String id) {
-    return switch (id) {
-      case "" -> "";
-      case SwitchoverOverrides.SLOT_LOSS_ID -> SwitchoverOverrides.SLOT_LOSS_OPTION;
-      default -> "--override " + id;
-    };
+    if (id.equals(SwitchoverChecks.LOGICAL_SLOT_LOSS.id())) {
+      return SwitchoverOverrides.SLOT_LOSS_OPTION;
+    }
+    return id.isEmpty() ? "" : "--override " + id;
   }
 
   /**

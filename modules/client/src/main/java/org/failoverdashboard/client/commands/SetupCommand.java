@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ApiException;
 import org.failoverdashboard.client.ClientCommand;
@@ -24,7 +25,8 @@ import org.failoverdashboard.client.setup.SetupOptions;
 import org.failoverdashboard.client.setup.SetupPlan;
 import org.failoverdashboard.client.setup.SetupPlanner;
 import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.Condition.Trait;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -232,11 +234,9 @@ final class SetupCommand extends ClientCommand {
    */
   private static boolean isProtected(JsonNode readiness) {
     return readiness.path("ready").asBoolean()
-        && readiness.path("unverified").findValuesAsText("check").stream()
-            .noneMatch(check -> check.equals("server-checks") || check.equals("host-checks"))
-        && readiness.path("findings").findValuesAsText("check").stream()
-            .filter(Readiness.SETUP_FAULTS::contains)
-            .allMatch(check -> check.startsWith("load-balancer-"));
+        && Stream.of("unverified", "findings")
+            .flatMap(it -> readiness.path(it).findValuesAsText("check").stream())
+            .noneMatch(check -> ReadinessTable.hasTrait(check, Trait.BLOCKS_SETUP));
   }
 
   private boolean wantsDrill(Terminal terminal, SetupPlan plan) {

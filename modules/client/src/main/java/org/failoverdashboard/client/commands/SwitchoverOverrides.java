@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.client.JsonTrees;
+import org.failoverdashboard.core.readiness.SwitchoverChecks;
 import picocli.CommandLine.Option;
 
 /** The options that override the checks of a switchover. */
 final class SwitchoverOverrides {
   static final String SLOT_LOSS_OPTION = "--allow-slot-loss";
-  static final String SLOT_LOSS_ID = "logical-slot-loss";
 
   @Option(
       names = SLOT_LOSS_OPTION,
@@ -32,8 +32,8 @@ final class SwitchoverOverrides {
   ObjectNode newRequest() {
     ObjectNode request = JsonTrees.object();
     ids.forEach(id -> request.withArray("override").add(id));
-    if (slotLossAllowed && !ids.contains(SLOT_LOSS_ID)) {
-      request.withArray("override").add(SLOT_LOSS_ID);
+    if (slotLossAllowed && !ids.contains(SwitchoverChecks.LOGICAL_SLOT_LOSS.id())) {
+      request.withArray("override").add(SwitchoverChecks.LOGICAL_SLOT_LOSS.id());
     }
     return request;
   }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ClientException;
@@ -15,6 +14,8 @@ import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.client.setup.PatroniCluster.Phase;
 import org.failoverdashboard.client.setup.SetupOptions.Durability;
 import org.failoverdashboard.client.setup.SetupOptions.PatroniMode;
+import org.failoverdashboard.core.api.Condition.Trait;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 
 /**
  * The steps that setup adds for a cluster that Patroni runs.
@@ -25,24 +26,6 @@ import org.failoverdashboard.client.setup.SetupOptions.PatroniMode;
 final class PatroniTakeover {
   /** Longer than the interval of a load balancer's checks, and shorter than that of a scraper. */
   private static final int QUIET_SECONDS = 8;
-
-  /** The findings that the takeover itself resolves. */
-  private static final Set<String> RESOLVED_CHECKS =
-      Set.of(
-          "automatic-failover-off",
-          "no-rejoin-command",
-          "no-password-line",
-          "right-to-promote",
-          "right-to-fence",
-          "right-to-see",
-          "slots-missing",
-          "slots-missing-synchronous",
-          "wal-not-retained",
-          "wal-retention-low");
-
-  /** The findings that depend on the replication settings, which a takeover replaces. */
-  private static final Set<String> DURABILITY_CHECKS =
-      Set.of("less-protected-after", "other-name", "rejoins-uncounted", "loss-not-allowed");
 
   private final ClientSession session;
   private final SetupOptions options;
@@ -145,10 +128,9 @@ final class PatroniTakeover {
 
   private boolean isResolved(JsonNode finding) {
     String check = finding.path("check").asText();
-    return RESOLVED_CHECKS.contains(check)
-        || (DURABILITY_CHECKS.contains(check) && options.durability != Durability.KEEP)
-        || (check.equals("superuser-session")
-            && !finding.path("consequence").asText().matches(".* via (?!Patroni).*"));
+    return ReadinessTable.hasTrait(check, Trait.RESOLVED_BY_TAKEOVER)
+        || (ReadinessTable.hasTrait(check, Trait.RESOLVED_BY_DURABILITY)
+            && options.durability != Durability.KEEP);
   }
 
   /** Returns the steps from the monitored cluster to the stopped Patroni. */

@@ -50,15 +50,21 @@ public record Dependent(
     return HexFormat.of().formatHex(Sha256.of(kind + "\0" + identity), 0, 6);
   }
 
-  /** Returns a phrase for use in a sentence. */
-  public String describe() {
-    String source = address.isEmpty() ? "a Unix socket" : address;
-    String consumer = (slot.isEmpty() ? applicationName : "of slot " + slot) + " from " + source;
+  /** Returns what the connections of one application or consumer have in common. */
+  public String name() {
+    String consumer = slot.isEmpty() ? applicationName : "of slot " + slot;
     return switch (kind) {
       case LOAD_BALANCER -> "load balancer " + address;
-      case APPLICATION -> "user %s on database %s from %s".formatted(user, database, source);
+      case APPLICATION -> "user %s on database %s".formatted(user, database);
       case WAL_CONSUMER -> "WAL consumer " + consumer;
       case LOGICAL_CONSUMER -> "logical consumer " + consumer;
     };
+  }
+
+  /** Returns a phrase for use in a sentence. */
+  public String describe() {
+    return kind == DependentKind.LOAD_BALANCER
+        ? name()
+        : name() + " from " + (address.isEmpty() ? "a Unix socket" : address);
   }
 }

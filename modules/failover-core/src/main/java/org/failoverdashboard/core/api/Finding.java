@@ -1,36 +1,47 @@
 package org.failoverdashboard.core.api;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A problem found by a readiness check, with its impact and fix.
  *
- * @param check the check's id in docs/reference/rules-and-checks.md
  * @param node the affected server, where the statement must run; null for the whole cluster
+ * @param dependent the {@link Dependent#name} that it is about, if it is about one
  * @param consequence the impact, as a sentence
  * @param remedy what to do, as a sentence
  * @param statement SQL that fixes or diagnoses it; null if there is none
  * @param candidates the nodes whose promotion is known to end in an outage because of this finding
+ * @param hiddenInputs what other checks cannot read because of this finding
  */
 public record Finding(
-    String check,
+    @JsonIgnore Condition condition,
     Severity severity,
     @Nullable String node,
+    @Nullable String dependent,
     String consequence,
     String remedy,
     @Nullable String statement,
-    List<String> candidates) {
-  /** Creates a finding that names no candidates. */
+    List<String> candidates,
+    @JsonIgnore Set<Condition.Input> hiddenInputs) {
+
+  /** Creates a finding that names no dependent and no candidates. */
   public Finding(
-      String check,
-      Severity severity,
-      @Nullable String node,
-      String consequence,
-      String remedy,
-      @Nullable String statement) {
-    this(check, severity, node, consequence, remedy, statement, List.of());
+      Condition condition, Severity severity, @Nullable String node, String consequence) {
+    this(
+        condition,
+        severity,
+        node,
+        null,
+        consequence,
+        condition.remedy(),
+        null,
+        List.of(),
+        Set.of());
   }
 
   /** The impact of a finding, most severe first. */
@@ -70,8 +81,33 @@ public record Finding(
     }
   }
 
-  /** Returns whether both findings have the same check and node. */
+  @JsonProperty
+  public String check() {
+    return condition.id();
+  }
+
+  @JsonProperty
+  public Condition.@Nullable Attention attention() {
+    return condition.attention();
+  }
+
+  @JsonProperty
+  public Condition.@Nullable Fix fix() {
+    return condition.fix();
+  }
+
+  public boolean is(Condition other) {
+    return condition.equals(other);
+  }
+
+  public boolean has(Condition.Trait trait) {
+    return condition.has(trait);
+  }
+
+  /** Returns whether both findings have the same condition and subject. */
   public boolean sameAs(Finding other) {
-    return check.equals(other.check) && Objects.equals(node, other.node);
+    return is(other.condition)
+        && Objects.equals(node, other.node)
+        && Objects.equals(dependent, other.dependent);
   }
 }

@@ -19,6 +19,10 @@ public record ManualFailoverRequest(
     String reason,
     @Nullable NodeId target,
     @JsonProperty("lifts") Set<String> overrides) {
+  public static final String AUTOMATIC_FAILOVER_OFF = "automatic-failover-off";
+  public static final String CIRCUIT_BREAKER = "storm-brake";
+  public static final String LOSS_NOT_ALLOWED = "loss-not-allowed";
+
   /**
    * The guards and rules that a request can override. The others must be resolved instead:
    * competing primaries, a primary that accepts writes (use a switchover), a running failover, an
@@ -26,23 +30,23 @@ public record ManualFailoverRequest(
    */
   public static final Set<String> OVERRIDABLE_GUARDS =
       Set.of(
-          "automatic-failover-off",
+          AUTOMATIC_FAILOVER_OFF,
           "cool-down",
           "warm-up",
-          "storm-brake",
+          CIRCUIT_BREAKER,
           "not-enough-observers",
           "primary-never-seen",
           "not-proved",
           "seen-by-others",
           "competing-histories",
-          "loss-not-allowed",
+          LOSS_NOT_ALLOWED,
           "no-room",
           Drawback.COLLATION_CHECK,
           "silent-without-quorum");
 
   /** Guards that hold back only automatic failovers. Every manual request overrides them. */
   private static final Set<String> AUTOMATIC_ONLY_GUARDS =
-      Set.of("automatic-failover-off", "shutdown-grace", "data-loss-delay");
+      Set.of(AUTOMATIC_FAILOVER_OFF, "shutdown-grace", "data-loss-delay");
 
   /**
    * @throws IllegalArgumentException if an id cannot be overridden

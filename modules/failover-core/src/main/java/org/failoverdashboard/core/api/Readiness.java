@@ -2,11 +2,10 @@ package org.failoverdashboard.core.api;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
@@ -36,96 +35,22 @@ public record Readiness(
     retention = List.copyOf(retention);
   }
 
-  /** Creates a result without WAL retention. */
-  public Readiness(
-      Instant checkedAt,
-      long checkedNanos,
-      @Nullable String primary,
-      boolean monitorOnly,
-      List<Finding> findings,
-      List<Finding> unverified) {
-    this(
-        checkedAt,
-        checkedNanos,
-        primary,
-        monitorOnly ? Ownership.FOREIGN : Ownership.OURS,
-        findings,
-        unverified,
-        List.of());
-  }
-
   /** Creates a result for which every check ran. */
   public Readiness(
-      Instant checkedAt,
-      long checkedNanos,
+      Instant at,
+      long nanos,
       @Nullable String primary,
       boolean monitorOnly,
       List<Finding> findings) {
-    this(checkedAt, checkedNanos, primary, monitorOnly, findings, List.of());
+    this(
+        at,
+        nanos,
+        primary,
+        monitorOnly ? Ownership.FOREIGN : Ownership.OURS,
+        findings,
+        List.of(),
+        List.of());
   }
-
-  /** Checks that find applications without a route to the primary. */
-  public static final Set<String> ROUTING_FAULTS =
-      Set.of("primary-unrouted", "client-address-misrouted", "pooler-misrouted");
-
-  /** Checks whose failure leaves a node or its clients disconnected after a failover. */
-  public static final Set<String> SETUP_FAULTS =
-      Set.of(
-          "host-access",
-          "host-script",
-          "host-sudo",
-          "host-shared-memory",
-          "host-files",
-          "replication-login",
-          "rewind-login",
-          "load-balancer-incomplete",
-          "load-balancer-outdated");
-
-  /**
-   * Checks that prevent detaching a standby, so that its final WAL position is unknown. Other
-   * checks only prevent its promotion.
-   */
-  private static final Set<String> DETACH_BLOCKERS =
-      Set.of(
-          "password-refused",
-          "not-admitted",
-          "no-sign-in",
-          "alter-system-off",
-          "alter-system-fails",
-          "restore-command-missing",
-          "settings-unreadable",
-          "upstream-fixed",
-          "upstream-unreadable");
-
-  /** Checks that block no operation, but report harm that grows until an operator acts. */
-  private static final Set<String> URGENT_ADVICE =
-      Set.of(
-          "settings-differ",
-          "less-kept-after",
-          "protection-lost",
-          "archiving-stopped",
-          "archiving-fails",
-          "archiving-stalled",
-          "archive-gap",
-          "archive-gap-permanent",
-          "clients-refused",
-          "consumer-lost",
-          "idle-application-refused",
-          "slot-retains-wal",
-          "logical-consumers-blocked");
-
-  private static final Set<String> REWIND_BLOCKERS =
-      Set.of(
-          "no-rewind",
-          "no-rewind-from",
-          "wal-not-retained",
-          "wal-retention-low",
-          "rewind-login",
-          "host-files",
-          "host-rejoin");
-
-  private static final Set<String> HOST_SCRIPT_BLOCKERS =
-      Set.of("host-access", "host-script", "host-sudo");
 
   /** A result without findings. */
   public static final Readiness NO_FINDINGS =
@@ -161,41 +86,22 @@ public record Readiness(
     return withOwnership(Ownership.FOREIGN);
   }
 
-  /** Returns this result without the findings of one check. */
-  public Readiness without(String check) {
-    return without(Set.of(check));
+  /** Returns this result without the matching findings. */
+  public Readiness without(Predicate<Finding> filter) {
+    List<Finding> remaining = findings.stream().filter(filter.negate()).toList();
+    return new Readiness(askedAt, askedNanos, primary, ownership, remaining, unverified, retention);
   }
 
-  public Readiness without(Set<String> checks) {
-    return new Readiness(
-        askedAt,
-        askedNanos,
-        primary,
-        ownership,
-        findings.stream().filter(it -> !checks.contains(it.check())).toList(),
-        unverified,
-        retention);
+  public Stream<Finding> findingsOf(Condition condition) {
+    return findings.stream().filter(it -> it.is(condition));
   }
 
-  /**
-   * Returns this result without the primary's unavailability, which is no obstacle to replacing it.
-   */
-  public Readiness afterPrimaryFailure() {
-    return new Readiness(
-        askedAt,
-        askedNanos,
-        primary,
-        ownership,
-        findings.stream()
-            .filter(it -> !(it.check().equals("no-sign-in") && Objects.equals(it.node(), primary)))
-            .toList(),
-        unverified,
-        retention);
+  public boolean has(Condition condition) {
+    return findingsOf(condition).findAny().isPresent();
   }
 
-  /** Returns whether that check prevents detaching a standby. */
-  public static boolean preventsDetach(String check) {
-    return DETACH_BLOCKERS.contains(check);
+  public boolean has(Trait trait) {
+    return findings.stream().anyMatch(it -> it.has(trait));
   }
 
   /** Returns whether a failed primary would be replaced by one that accepts writes. */
@@ -221,10 +127,7 @@ public record Readiness(
     return !ready()
         || !clusterBlockers(Severity::forbidsSwitchover).isEmpty()
         || findings.stream()
-            .anyMatch(it ->
-                it.severity() == Severity.FORBIDS_BOTH
-                    || SETUP_FAULTS.contains(it.check())
-                    || URGENT_ADVICE.contains(it.check()));
+            .anyMatch(it -> it.severity() == Severity.FORBIDS_BOTH || it.attention() != null);
   }
 
   /** Returns the findings of that severity that apply to any candidate. */
@@ -240,7 +143,7 @@ public record Readiness(
    */
   public Optional<Finding> standbyBlocker(Node standby, Predicate<Severity> it) {
     return findingsFor(standby)
-        .filter(finding -> it.test(finding.severity()) || preventsDetach(finding.check()))
+        .filter(finding -> it.test(finding.severity()) || finding.has(Trait.PREVENTS_DETACH))
         .findFirst();
   }
 
@@ -249,17 +152,17 @@ public record Readiness(
     return findings.stream()
         .filter(
             it -> it.node() == null || it.node().equals(target.name()) || it.node().equals(primary))
-        .anyMatch(it -> REWIND_BLOCKERS.contains(it.check()));
+        .anyMatch(it -> it.has(Trait.PREVENTS_REWIND));
   }
 
   /** Returns whether the host script is known to be unable to stop and start this server. */
   public boolean hostScriptFails(Node server) {
-    return findingsFor(server).map(Finding::check).anyMatch(HOST_SCRIPT_BLOCKERS::contains);
+    return findingsFor(server).anyMatch(it -> it.has(Trait.BREAKS_HOST_SCRIPT));
   }
 
   /** Returns whether a failover could detach the standby and read its WAL position. */
   public boolean canBeDetached(Node standby) {
-    return findingsFor(standby).map(Finding::check).noneMatch(Readiness::preventsDetach);
+    return findingsFor(standby).noneMatch(it -> it.has(Trait.PREVENTS_DETACH));
   }
 
   private Stream<Finding> findingsFor(Node server) {

@@ -11,6 +11,7 @@ import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.StandbyPosition;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * has confirmed.
  */
 public final class DataLossEstimator {
-  static final String LOSS_RULE = "loss-not-allowed";
+  static final String LOSS_RULE = ManualFailoverRequest.LOSS_NOT_ALLOWED;
   static final String SPLIT_BRAIN_RULE = "silent-without-quorum";
 
   /**

@@ -3,26 +3,17 @@ package org.failoverdashboard.core.domain;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.Drawback.Harm;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.readiness.WriteChecks;
 
 /** Derives the drawbacks of standbys from readiness findings. */
 public final class Drawbacks {
-  private static final Set<String> REDUCED_SERVICE_CHECKS =
-      Set.of(
-          "settings-differ",
-          "less-kept-after",
-          "less-protected-after",
-          Drawback.COLLATION_CHECK,
-          "no-fsync",
-          "no-rewind-from",
-          "consumer-refused",
-          "standby-refused");
 
   private Drawbacks() {}
 
@@ -45,7 +36,9 @@ public final class Drawbacks {
     // not lead to them.
     Stream<Drawback> blockedCommits =
         SynchronousQuorumCheck.standbysThatWouldWait(snapshot)
-            .map(standby -> new Drawback(standby.name(), Harm.CLIENT_OUTAGE, "commits-would-wait"));
+            .map(standby ->
+                new Drawback(
+                    standby.name(), Harm.CLIENT_OUTAGE, WriteChecks.COMMITS_WOULD_WAIT.id()));
     return Stream.concat(found.stream(), blockedCommits)
         .sorted(Comparator.comparing(Drawback::harm).reversed())
         .toList();
@@ -62,11 +55,10 @@ public final class Drawbacks {
     if (finding.severity().forbidsFailover()) {
       return Optional.of(Harm.FAILED_PROMOTION);
     }
-    if (finding.severity() == Finding.Severity.HOLDS_WRITES_UP
-        || finding.check().equals("load-balancer-incomplete")) {
+    if (finding.severity() == Finding.Severity.HOLDS_WRITES_UP || !finding.candidates().isEmpty()) {
       return Optional.of(Harm.CLIENT_OUTAGE);
     }
-    return REDUCED_SERVICE_CHECKS.contains(finding.check())
+    return finding.has(Trait.REDUCES_SERVICE)
         ? Optional.of(Harm.REDUCED_SERVICE)
         : Optional.empty();
   }

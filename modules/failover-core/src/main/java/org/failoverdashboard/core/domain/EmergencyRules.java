@@ -43,7 +43,7 @@ public final class EmergencyRules {
           "control-database-down",
           "not-leading",
           "not-enough-observers",
-          "storm-brake",
+          ManualFailoverRequest.CIRCUIT_BREAKER,
           "warm-up",
           "cool-down");
 

@@ -13,23 +13,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.OperationBlocker;
 import org.failoverdashboard.core.api.OperationBlocker.SuggestedAction;
-import org.failoverdashboard.core.slots.LogicalSlotRules;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.jspecify.annotations.Nullable;
 
 /** Lists what blocks a requested operation, with the remedy, override and risk of each obstacle. */
 public final class OperationBlockers {
   static final String NO_SPACE_RULE = "no-room";
 
-  /** The risk of each override, by its id. */
+  /** The risk of each override that is no readiness check, by its id. */
   static final Map<String, String> RISKS =
       Map.ofEntries(
           Map.entry(
-              "automatic-failover-off",
+              ManualFailoverRequest.AUTOMATIC_FAILOVER_OFF,
               "There is no additional risk: the policy only requires that the failover"
                   + " is manual."),
           Map.entry(
@@ -41,7 +43,7 @@ public final class OperationBlockers {
               "Monitoring has only just started and may not have detected yet that the"
                   + " primary is running."),
           Map.entry(
-              "storm-brake",
+              ManualFailoverRequest.CIRCUIT_BREAKER,
               "Many clusters are failing at once, which may be a network problem of"
                   + " Failover Dashboard itself. The primary may still be accepting writes."),
           Map.entry(
@@ -71,21 +73,6 @@ public final class OperationBlockers {
               TimelineDivergence.COMPETING_HISTORIES_RULE,
               "Each timeline may have commits that the other lacks. Commits that exist"
                   + " only on the timeline you do not choose will be lost."),
-          Map.entry(
-              LogicalSlotRules.SLOT_LOSS_RULE,
-              "The consumers of these slots stop. They miss every change until their slots are"
-                  + " recreated, and may need a new initial copy."),
-          Map.entry(SwitchoverRules.UNLOGGED_RULE, "All rows of these unlogged tables are lost."),
-          Map.entry(
-              SwitchoverRules.UNSCANNED_RULE,
-              "If these databases have unlogged tables, all their rows are lost."),
-          Map.entry(
-              Drawback.COLLATION_CHECK,
-              "Queries can miss rows, and unique indexes can admit duplicates, until you run"
-                  + " REINDEX in each database."),
-          Map.entry(
-              SwitchoverRules.PASSWORD_RULE,
-              "Anyone who can read the server log learns the replication password."),
           Map.entry(
               SwitchoverRules.NOT_READY_RULE,
               "Clients may be unable to write after the switchover, until you fix the cause."),
@@ -200,7 +187,11 @@ public final class OperationBlockers {
 
   private static OperationBlocker toBlocker(String id, String reason, @Nullable String remedy) {
     String overrideId = OVERRIDE_IDS.getOrDefault(id, id);
-    String risk = RISKS.get(overrideId);
+    String risk =
+        ReadinessTable.find(overrideId)
+            .map(Condition::risk)
+            .map(Condition.Risk::description)
+            .orElse(RISKS.get(overrideId));
     return new OperationBlocker(
         id,
         reason,

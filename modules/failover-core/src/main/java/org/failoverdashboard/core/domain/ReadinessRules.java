@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.domain;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -13,7 +14,10 @@ import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.slots.LogicalSlotRules;
+import org.failoverdashboard.core.readiness.DataChecks;
+import org.failoverdashboard.core.readiness.OwnershipChecks;
+import org.failoverdashboard.core.readiness.ServerAccessChecks;
+import org.failoverdashboard.core.readiness.SwitchoverChecks;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
@@ -25,6 +29,12 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 /** Adjusts a failover decision for the readiness findings. */
 public final class ReadinessRules {
   private ReadinessRules() {}
+
+  /** Leaves out the primary's unavailability, which is no obstacle to replacing it. */
+  public static Readiness afterPrimaryFailure(Readiness readiness) {
+    return readiness.without(it ->
+        it.is(ServerAccessChecks.LOGIN_FAILS) && Objects.equals(it.node(), readiness.primary()));
+  }
 
   /** Predicts the decision, taking the findings into account. */
   public static Decision predict(DecisionSnapshot snapshot, Readiness readiness) {
@@ -116,7 +126,12 @@ public final class ReadinessRules {
           decision.vetoes());
     }
     List<GuardVeto> vetoes = vetoes(readiness);
-    return refuse(decision, "watched-only", joinReasons(vetoes), decision.candidates(), vetoes);
+    return refuse(
+        decision,
+        OwnershipChecks.MONITOR_ONLY.id(),
+        joinReasons(vetoes),
+        decision.candidates(),
+        vetoes);
   }
 
   /**
@@ -207,7 +222,9 @@ public final class ReadinessRules {
         ? decision
             .bestCandidate()
             .map(first ->
-                describeAftermath(first.node(), readiness.without(LogicalSlotRules.SLOT_LOSS_RULE)))
+                describeAftermath(
+                    first.node(),
+                    readiness.without(it -> it.is(SwitchoverChecks.LOGICAL_SLOT_LOSS))))
             .orElse("")
         : "";
   }
@@ -215,9 +232,9 @@ public final class ReadinessRules {
   /** Adds the unlogged tables that this failover empties to its reason. */
   public static Decision withEmptiedTables(Decision failover, Readiness readiness) {
     String candidate = failover.bestCandidate().map(it -> it.node().name()).orElse("");
-    return readiness.findings().stream()
-        .filter(
-            it -> it.check().equals(SwitchoverRules.UNLOGGED_RULE) && candidate.equals(it.node()))
+    return readiness
+        .findingsOf(DataChecks.UNLOGGED_TABLES)
+        .filter(it -> candidate.equals(it.node()))
         .findFirst()
         .map(it ->
             failover.with(

@@ -9,16 +9,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.slots.LogicalSlotRules;
+import org.failoverdashboard.core.readiness.DataChecks;
+import org.failoverdashboard.core.readiness.MaintenanceChecks;
+import org.failoverdashboard.core.readiness.ReadinessTable;
+import org.failoverdashboard.core.readiness.RejoinChecks;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -33,22 +36,11 @@ public final class SwitchoverRules {
 
   public static final String POOLER_RULE = "pooler-not-paused";
 
-  public static final String UNLOGGED_RULE = "unlogged-tables";
-  public static final String UNSCANNED_RULE = "databases-unscanned";
-  public static final String PASSWORD_RULE = "password-logged";
-
-  /** The readiness checks whose findings are vetoes with the same id. */
-  static final Set<String> OVERRIDABLE_CHECKS =
-      Set.of(
-          LogicalSlotRules.SLOT_LOSS_RULE,
-          UNLOGGED_RULE,
-          UNSCANNED_RULE,
-          Drawback.COLLATION_CHECK,
-          PASSWORD_RULE);
-
   /** The vetoes that a switchover or drill can override. */
   public static final Set<String> OVERRIDABLE_GUARDS =
-      Stream.concat(OVERRIDABLE_CHECKS.stream(), Stream.of(NOT_READY_RULE, LONG_PAUSE_RULE))
+      Stream.concat(
+              ReadinessTable.overridable().stream().map(Condition::id),
+              Stream.of(NOT_READY_RULE, LONG_PAUSE_RULE))
           .collect(Collectors.toUnmodifiableSet());
 
   private SwitchoverRules() {}
@@ -109,7 +101,7 @@ public final class SwitchoverRules {
       Readiness readiness,
       List<GuardVeto> vetoes,
       Collection<String> overrides) {
-    Readiness binding = readiness.without(OVERRIDABLE_CHECKS);
+    Readiness binding = readiness.without(it -> it.condition().risk() != null);
     List<PromotionCandidate> targets =
         SwitchoverTargets.rankTargets(snapshot, requestedTarget, binding, Set.of());
     Decision strict = choose(snapshot, requestedTarget, readiness, vetoes, List.of(), targets);
@@ -159,9 +151,7 @@ public final class SwitchoverRules {
         ? decision
         : decision.withExpectedOutage(
             SwitchoverForecast.of(snapshot.observations(), target)
-                .outage(
-                    readiness.findings().stream()
-                        .noneMatch(it -> it.check().equals("no-rejoin-command"))));
+                .outage(!readiness.has(RejoinChecks.NO_REJOIN_COMMAND)));
   }
 
   private static List<GuardVeto> remaining(List<GuardVeto> vetoes, Collection<String> overrides) {
@@ -201,12 +191,14 @@ public final class SwitchoverRules {
     }
     Readiness relevantReadiness =
         snapshot.cluster().policy().preserveLogicalSlots()
-            ? readiness.without("logical-slot-stays")
+            ? readiness.without(it -> it.is(MaintenanceChecks.LOGICAL_SLOT_STAYS))
             : readiness;
     boolean emptiesTables =
         overridden.stream()
             .map(GuardVeto::guard)
-            .anyMatch(Set.of(UNLOGGED_RULE, UNSCANNED_RULE)::contains);
+            .anyMatch(
+                Set.of(DataChecks.UNLOGGED_TABLES.id(), DataChecks.DATABASES_UNSCANNED.id())
+                    ::contains);
     return new Decision(
         "switchover-ordered",
         DecisionOutcome.SWITCH_OVER,

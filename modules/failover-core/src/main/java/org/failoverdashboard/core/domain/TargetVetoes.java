@@ -8,6 +8,7 @@ import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.readiness.DataChecks;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.Node;
 
@@ -46,14 +47,13 @@ final class TargetVetoes {
               CATCH_UP_REMEDY));
     }
     readiness.findings().stream()
-        .filter(it -> SwitchoverRules.OVERRIDABLE_CHECKS.contains(it.check()))
-        .filter(it -> !it.check().equals(SwitchoverRules.PASSWORD_RULE))
+        .filter(it -> it.condition().risk() != null && !it.is(DataChecks.PASSWORD_LOGGED))
         .filter(it -> target.name().equals(it.node()))
         .map(ReadinessRules::toVeto)
         .forEach(vetoes::add);
     // Every standby is repointed, and the target is after a rollback.
-    readiness.findings().stream()
-        .filter(it -> it.check().equals(SwitchoverRules.PASSWORD_RULE))
+    readiness
+        .findingsOf(DataChecks.PASSWORD_LOGGED)
         .findFirst()
         .map(ReadinessRules::toVeto)
         .ifPresent(vetoes::add);

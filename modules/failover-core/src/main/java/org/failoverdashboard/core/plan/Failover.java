@@ -15,6 +15,7 @@ import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.domain.CandidateSelector;
 import org.failoverdashboard.core.plan.FailoverState.Trigger;
+import org.failoverdashboard.core.readiness.OwnershipChecks;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Failover {
   /** The rule ID for a failover that ends because another tool manages the cluster. */
-  public static final String MANAGED_ELSEWHERE_RULE = "managed-elsewhere";
+  public static final String MANAGED_ELSEWHERE_RULE = OwnershipChecks.MANAGED_ELSEWHERE.id();
 
   /** The rule ID for a failover that ends because the former primary has returned. */
   public static final String PRIMARY_BACK_RULE = "primary-back";

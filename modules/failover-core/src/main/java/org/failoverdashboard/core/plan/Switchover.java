@@ -15,7 +15,7 @@ import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.domain.SwitchoverForecast;
 import org.failoverdashboard.core.domain.SwitchoverRules;
-import org.failoverdashboard.core.slots.LogicalSlotRules;
+import org.failoverdashboard.core.readiness.SwitchoverChecks;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -235,7 +235,7 @@ public final class Switchover {
     try {
       hadReaders = options.slots().stopConsumers();
     } catch (NodeOperationException failure) {
-      throw new SwitchoverException(LogicalSlotRules.SLOT_LOSS_RULE, failure);
+      throw new SwitchoverException(SwitchoverChecks.LOGICAL_SLOT_LOSS.id(), failure);
     }
     List<StandbyPosition> detached = new ArrayList<>(prepared.detached());
     if (!prepared.remaining().isEmpty()) {

@@ -12,7 +12,7 @@ public final class FindingResolutions {
    * where the current readiness proves it.
    */
   public static String describe(Finding resolvedFinding, Readiness current) {
-    if (resolvedFinding.check().equals("automatic-failover-off") && !current.monitorOnly()) {
+    if (resolvedFinding.is(PromotionChecks.AUTOMATIC_FAILOVER_OFF) && !current.monitorOnly()) {
       return "Automatic failover is enabled.";
     }
     if (resolvedFinding.node() == null

@@ -1,11 +1,13 @@
 package org.failoverdashboard.core.readiness;
 
+import static org.failoverdashboard.core.api.Finding.Severity.HOLDS_WRITES_UP;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.check;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.dependents.HbaEntry;
 import org.failoverdashboard.core.readiness.HostCheck.Status;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
@@ -18,18 +20,13 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 public final class LoginChecks {
   static final List<ReadinessCheck> CHECKS =
       List.of(
-          new ReadinessCheck(
-              "login-untested",
-              Severity.HOLDS_WRITES_UP,
-              "commits wait for a standby, and too few replication logins to a promotable standby have been tested",
-              context ->
-                  context
-                      .standbys()
-                      .filter(candidate -> needsLogins(context.cluster(), candidate))
-                      .flatMap(candidate -> findUntested(context, candidate)),
-              "After a failover to {name}, commits could block, because the replication login of {value} has not been tested there.",
-              "The test normally follows within seconds. It needs host access from failover setup {address},"
-                  + " or failover_act.test_login() from docs/roles.sql and psql in the server's directory of programs."));
+          check("login-untested", HOLDS_WRITES_UP)
+              .onStandbys((context, it) ->
+                  needsLogins(context.cluster(), it) ? findUntested(context, it) : Stream.empty())
+              .texts(
+                  "commits wait for a standby, and too few replication logins to a promotable standby have been tested",
+                  "After a failover to {name}, commits could block, because the replication login of {value} has not been tested there.",
+                  "The test normally follows within seconds. It needs host access from failover setup {address}, or failover_act.test_login() from docs/roles.sql and psql in the server's directory of programs."));
 
   private LoginChecks() {}
 

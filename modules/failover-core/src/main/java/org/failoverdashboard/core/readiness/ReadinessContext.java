@@ -5,13 +5,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
+import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.PromotionCandidate;
-import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -44,8 +46,8 @@ record ReadinessContext(
             snapshot, predictFailover(snapshot), Set.of(), deploymentFacts, ownership, List.of());
     Set<NodeId> undetachableStandbys =
         ReadinessTable.CHECKS.stream()
-            .filter(row -> Readiness.preventsDetach(row.id()))
-            .flatMap(row -> row.hits().apply(context))
+            .filter(row -> row.has(Trait.PREVENTS_DETACH))
+            .flatMap(row -> row.hits(context))
             .flatMap(hit -> hit.node().stream())
             .map(Node::id)
             .filter(id -> !id.equals(context.cluster().primary()))
@@ -59,7 +61,7 @@ record ReadinessContext(
 
   /**
    * Treats these standbys as unavailable, because their WAL position could not be read. If no
-   * candidate remains, the decision is kept and the check {@code nobody-left} reports them.
+   * candidate remains, the decision is kept and a later check reports them.
    */
   private ReadinessContext withoutStandbys(Set<NodeId> standbys) {
     Decision left = predictFailover(snapshot.without(standbys));
@@ -88,6 +90,19 @@ record ReadinessContext(
         .primary()
         .map(primary -> primary.node().address().toString().replaceFirst(":5432$", ""))
         .orElse("HOST");
+  }
+
+  boolean isMonitorOnly() {
+    return ownership.isMonitorOnly();
+  }
+
+  /** Returns whether the cluster has standbys that this installation may promote. */
+  boolean managesStandbys() {
+    return cluster().nodes().size() > 1 && !isMonitorOnly();
+  }
+
+  Stream<ManagerStatus> managerStatus(FailoverManager manager) {
+    return Stream.ofNullable(ownership.patroni()).filter(it -> it.manager() == manager);
   }
 
   List<ServerInspection> servers() {
@@ -189,10 +204,7 @@ record ReadinessContext(
   /** Returns the only direct standby, if all others cascade from it. */
   Optional<ServerInspection> onlyWitness() {
     List<ServerInspection> directStandbys =
-        standbys()
-            .filter(
-                standby -> standby.firstFact(Kind.RECEIVER).isPresent() && !isCascading(standby))
-            .toList();
+        standbys().filter(standby -> standby.has(Kind.RECEIVER) && !isCascading(standby)).toList();
     boolean clusterManaged = primary().isPresent() && !ownership.isMonitorOnly();
     return clusterManaged && directStandbys.size() == 1 && standbys().anyMatch(this::isCascading)
         ? Optional.of(directStandbys.getFirst())

@@ -5,9 +5,13 @@ import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Condition;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.Finding;
@@ -16,16 +20,18 @@ import org.failoverdashboard.core.domain.Drawbacks;
 
 /**
  * Runs all readiness checks for a cluster. docs/reference/rules-and-checks.md is generated from
- * them. A check that blocks a standby must come before {@code nobody-left}, which counts such
- * findings.
+ * them. A check that blocks a standby must come before the one that counts such findings.
  */
 public final class ReadinessTable {
-  private static final Set<String> MONITOR_ONLY_CHECK_IDS =
-      Set.of(
-          OwnershipChecks.MONITOR_ONLY_ID,
-          OwnershipChecks.MANAGED_ELSEWHERE_ID,
-          OwnershipChecks.OWNED_ELSEWHERE_ID,
-          OwnershipChecks.TAKEN_OVER_ID);
+  /** These and all advice also apply to a cluster that is only monitored. */
+  private static final Set<ReadinessCheck> MONITOR_ONLY_CHECKS =
+      Stream.of(
+              OwnershipChecks.CHECKS,
+              CloudNativePgChecks.CHECKS,
+              ClientChecks.CHECKS,
+              DependentChecks.CHECKS)
+          .flatMap(List::stream)
+          .collect(Collectors.toSet());
 
   static final List<ReadinessCheck> CHECKS =
       Stream.of(
@@ -56,9 +62,26 @@ public final class ReadinessTable {
 
   private ReadinessTable() {}
 
-  /** Returns the ids of all checks. */
-  public static List<String> ids() {
-    return CHECKS.stream().map(ReadinessCheck::id).toList();
+  /** Returns the conditions that can be findings. */
+  public static List<Condition> conditions() {
+    return List.copyOf(CHECKS);
+  }
+
+  /** Resolves an ID from a request, a response or stored data. */
+  public static Optional<Condition> find(String id) {
+    return Stream.<Condition>concat(CHECKS.stream(), UnverifiedChecks.CHECKS.stream())
+        .filter(it -> it.id().equals(id))
+        .findFirst();
+  }
+
+  /** Returns false for an ID that this version does not know. */
+  public static boolean hasTrait(String id, Trait trait) {
+    return find(id).filter(it -> it.has(trait)).isPresent();
+  }
+
+  /** Returns the conditions that a switchover can override with their IDs. */
+  public static List<Condition> overridable() {
+    return conditions().stream().filter(it -> it.risk() != null).toList();
   }
 
   /**
@@ -98,10 +121,10 @@ public final class ReadinessTable {
 
   private static ReadinessContext runChecks(
       ReadinessContext initial, Predicate<ReadinessCheck> selected) {
-    List<String> skipped = UnverifiedChecks.withHiddenInput(initial);
+
     ReadinessContext context = initial;
     for (ReadinessCheck row : CHECKS) {
-      if (!skipped.contains(row.id()) && selected.test(row)) {
+      if (selected.test(row) && !UnverifiedChecks.isSkipped(row, initial)) {
         context = context.withFindings(row.findings(context).toList());
       }
     }
@@ -113,11 +136,8 @@ public final class ReadinessTable {
       DeploymentFacts deploymentFacts,
       OwnershipResolver ownership,
       Instant checkedAt) {
-    boolean monitorOnly = ownership.isMonitorOnly();
-    ReadinessContext context =
-        runChecks(
-            ReadinessContext.create(snapshot, deploymentFacts, ownership),
-            row -> !monitorOnly || appliesToMonitorOnly(row));
+    ReadinessContext initial = ReadinessContext.create(snapshot, deploymentFacts, ownership);
+    ReadinessContext context = runChecks(initial, row -> applies(row, initial));
     return new Readiness(
         checkedAt,
         snapshot.nowNanos(),
@@ -129,21 +149,10 @@ public final class ReadinessTable {
   }
 
   /** Returns false for a check that is left out because the cluster is only monitored. */
-  static boolean applies(String id, ReadinessContext context) {
-    return !context.ownership().isMonitorOnly()
-        || CHECKS.stream()
-            .filter(row -> row.id().equals(id))
-            .allMatch(ReadinessTable::appliesToMonitorOnly);
-  }
-
-  /** Returns whether the check also applies to a cluster that is only monitored. */
-  private static boolean appliesToMonitorOnly(ReadinessCheck row) {
-    return MONITOR_ONLY_CHECK_IDS.contains(row.id())
-        || row.id().startsWith(OwnershipChecks.PATRONI_ID)
-        || CloudNativePgChecks.CHECKS.contains(row)
-        || DataChecks.MONITOR_ONLY_IDS.contains(row.id())
-        || ClientChecks.CHECKS.contains(row)
-        || DependentChecks.CHECKS.contains(row)
-        || row.severity() == WORTH_KNOWING;
+  static boolean applies(ReadinessCheck check, ReadinessContext context) {
+    return check.severity() == WORTH_KNOWING
+        || check.has(Trait.ADVICE_WHEN_MONITORED)
+        || MONITOR_ONLY_CHECKS.contains(check)
+        || !context.ownership().isMonitorOnly();
   }
 }

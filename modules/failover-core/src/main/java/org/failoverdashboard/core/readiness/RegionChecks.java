@@ -1,11 +1,15 @@
 package org.failoverdashboard.core.readiness;
 
+import static java.time.Duration.ofSeconds;
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.check;
 
 import java.util.List;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.FindingAlert.Evidence;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.domain.RegionFailure;
 import org.failoverdashboard.core.domain.RuleTable;
@@ -20,48 +24,47 @@ import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 final class RegionChecks {
   static final List<ReadinessCheck> CHECKS =
       List.of(
-          new ReadinessCheck(
-              "region-loses-data",
-              WORTH_KNOWING,
-              "the cluster spans regions, but a commit can be acknowledged before it has left the primary's region",
-              RegionChecks::findDataLossRisk,
-              "The loss of region {name} can lose acknowledged commits, because they do not wait for another region.",
-              "Enable synchronous replication with the goal region on the cluster's inventory page, which shows the expected commit latency. If it is enabled, restore a standby in another region. In a list that you manage, name only standbys in other regions."),
-          new ReadinessCheck(
-              "region-prevents-failover",
-              WORTH_KNOWING,
-              "a failed primary would be replaced, but not if its whole region failed",
-              RegionChecks::findRegionsPreventingFailover,
-              "The loss of region {name} would prevent an automatic failover: {value}.",
-              "Keep a promotable standby in another region, and enable synchronous replication with the goal region on the cluster's inventory page. An instance and the control database must also survive that region; in a group, see failover group status."),
-          new ReadinessCheck(
-              "region-blocks-commits",
-              WORTH_KNOWING,
-              "too few synchronous standbys would remain after the loss of one region",
-              RegionChecks::findRegionsBlockingCommits,
-              "Commits would block after the loss of any one of these regions: {name}.",
-              "Add a synchronous standby in a further region, or use managed synchronous replication with on_no_standby set to continue. That setting needs an instance and the control database to survive the region."),
-          new ReadinessCheck(
-              "synchronous-goal-unmet",
-              WORTH_KNOWING,
-              "the primary acknowledges commits without a standby that meets the synchronous goal",
-              RegionChecks::findUnmetQuorumGoal,
-              "{node} acknowledges commits without {name}. No lossless failover is possible if {value} fails.",
-              "Restore an eligible standby. It must stream directly from the primary, with its node name as application_name. It becomes synchronous once it has caught up."),
-          new ReadinessCheck(
-              "synchronous-list-unmanaged",
-              WORTH_KNOWING,
-              "a node has a user's list despite a synchronous goal, or a managed list without one",
-              RegionChecks::findUnmanagedSettings,
-              "The synchronous_standby_names of {node} is not maintained, because {name}.",
-              "To have it maintained, reset any list of your own and enable synchronous replication on the cluster's inventory page."));
+          check("region-loses-data", WORTH_KNOWING)
+              .detect(RegionChecks::findDataLossRisk)
+              .texts(
+                  "the cluster spans regions, but a commit can be acknowledged before it has left the primary's region",
+                  "The loss of region {name} can lose acknowledged commits, because they do not wait for another region.",
+                  "Enable synchronous replication with the goal region on the cluster's inventory page, which shows the expected commit latency. If it is enabled, restore a standby in another region. In a list that you manage, name only standbys in other regions."),
+          check("region-prevents-failover", WORTH_KNOWING)
+              .detect(RegionChecks::findRegionsPreventingFailover)
+              .texts(
+                  "a failed primary would be replaced, but not if its whole region failed",
+                  "The loss of region {name} would prevent an automatic failover: {value}.",
+                  "Keep a promotable standby in another region, and enable synchronous replication with the goal region on the cluster's inventory page. An instance and the control database must also survive that region; in a group, see failover group status."),
+          check("region-blocks-commits", WORTH_KNOWING)
+              .detect(RegionChecks::findRegionsBlockingCommits)
+              .texts(
+                  "too few synchronous standbys would remain after the loss of one region",
+                  "Commits would block after the loss of any one of these regions: {name}.",
+                  "Add a synchronous standby in a further region, or use managed synchronous replication with on_no_standby set to continue. That setting needs an instance and the control database to survive the region."),
+          check("synchronous-goal-unmet", WORTH_KNOWING)
+              .detect(RegionChecks::findUnmetQuorumGoal)
+              .texts(
+                  "the primary acknowledges commits without a standby that meets the synchronous goal",
+                  "{node} acknowledges commits without {name}. No lossless failover is possible if {value} fails.",
+                  "Restore an eligible standby. It must stream directly from the primary, with its node name as application_name. It becomes synchronous once it has caught up.")
+              .traits(Trait.NEEDS_COMMITS, Trait.SYMPTOM_OF_LOST_REGION)
+              .critical(
+                  ofSeconds(10),
+                  Evidence.CLUSTER_MANAGED,
+                  "Commits meet the synchronous goal of the policy"),
+          check("synchronous-list-unmanaged", WORTH_KNOWING)
+              .detect(RegionChecks::findUnmanagedSettings)
+              .texts(
+                  "a node has a user's list despite a synchronous goal, or a managed list without one",
+                  "The synchronous_standby_names of {node} is not maintained, because {name}.",
+                  "To have it maintained, reset any list of your own and enable synchronous replication on the cluster's inventory page."));
 
   private RegionChecks() {}
 
   /** Returns the primary, if this installation would fail it over. */
   private static Stream<ServerInspection> managedPrimary(ReadinessContext context) {
-    return context.primary().stream()
-        .filter(_ -> !context.ownership().isMonitorOnly() && context.cluster().nodes().size() > 1);
+    return context.primary().stream().filter(_ -> context.managesStandbys());
   }
 
   private static List<String> regions(ReadinessContext context) {
@@ -119,8 +122,7 @@ final class RegionChecks {
     Cluster cluster = context.cluster();
     SynchronousQuorum quorum = cluster.quorum();
     return context.primary().stream()
-        .filter(_ ->
-            cluster.policy().managesSynchronousStandbys() && !context.ownership().isMonitorOnly())
+        .filter(_ -> cluster.policy().managesSynchronousStandbys() && !context.isMonitorOnly())
         .filter(_ -> !hasWaitingCommits(context))
         .filter(primary ->
             ManagedStandbyNames.isReplaceable(
@@ -151,7 +153,7 @@ final class RegionChecks {
           String standbyNames =
               FencingStandbyNames.withoutFence(
                   server.setting(SynchronousCommitFindings.STANDBY_NAMES_SETTING));
-          return !context.ownership().isMonitorOnly()
+          return !context.isMonitorOnly()
               && !standbyNames.isBlank()
               && ManagedStandbyNames.isManaged(standbyNames) != managesStandbys;
         })

@@ -1,9 +1,11 @@
 package org.failoverdashboard.core.readiness;
 
+import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.check;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.domain.SwitchoverPlan;
 import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
@@ -16,18 +18,17 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Predicts the outage that unreplayed WAL would add to a failover. */
 public final class ReplayChecks {
-  public static final String BACKLOG_ID = "replay-backlog";
 
-  static final List<ReadinessCheck> CHECKS =
-      List.of(
-          new ReadinessCheck(
-              BACKLOG_ID,
-              Finding.Severity.WORTH_KNOWING,
+  public static final ReadinessCheck BACKLOG =
+      check("replay-backlog", WORTH_KNOWING)
+          .detect(context ->
+              context.deployment().replayBacklogs().stream().flatMap(it -> hits(context, it)))
+          .texts(
               "a candidate, or a synchronous standby that it would need, has a lasting backlog of unreplayed WAL",
-              context ->
-                  context.deployment().replayBacklogs().stream().flatMap(it -> hits(context, it)),
               "{node} has {name} {value}.",
-              "Remove the cause of the lag, which the cluster page names, or reduce the write load."));
+              "Remove the cause of the lag, which the cluster page names, or reduce the write load.");
+
+  static final List<ReadinessCheck> CHECKS = List.of(BACKLOG);
 
   private ReplayChecks() {}
 

@@ -3,7 +3,9 @@ package org.failoverdashboard.core.readiness;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Condition.Input;
 import org.failoverdashboard.core.dependents.ClientAccess;
+import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
@@ -37,13 +39,6 @@ public record ServerInspection(
    * @param message the server's own words
    */
   public record Refusal(String sqlState, String message) {}
-
-  /** Stands for the ids of all checks in {@link Fact#unverified}. */
-  public static final String ALL_CHECKS = "all checks";
-
-  /** The checks that would draw wrong conclusions if the sessions of other users are hidden. */
-  public static final String SESSION_CHECKS =
-      "clients-refused, consumer-lost, commits-wait, commits-would-wait, other-name, superuser-session, replay-held-up";
 
   /** Every setting that is asked for; {@link #setting} knows no other. */
   public static final List<String> SETTINGS =
@@ -88,18 +83,22 @@ public record ServerInspection(
   /** One result row; its {@link Kind} defines the columns. */
   public record Fact(Kind kind, String name, String value, String more) {
     /**
-     * Records that checks could not run on this server.
+     * Records that an input could not be read on this server.
      *
-     * @param checks their ids, separated by a comma and a space
-     * @param grants the statements that let them run; empty if no grant is known to help
+     * @param grants the statements that allow it; empty if no grant is known to help
      */
-    public static Fact unverified(String checks, String reason, String grants) {
-      return new Fact(Kind.UNVERIFIED, checks, reason, grants);
+    public static Fact unverified(Input input, String reason, String grants) {
+      return new Fact(Kind.UNVERIFIED, input.name(), reason, grants);
     }
 
-    /** Records that the query of these checks failed, although the role has its privileges. */
-    public static Fact failedQuery(String checks, String error) {
-      return new Fact(Kind.FAILED_QUERY, checks, error, "");
+    /** Records that the query of an input failed, although the role has its privileges. */
+    public static Fact failedQuery(Input input, String error) {
+      return new Fact(Kind.FAILED_QUERY, input.name(), error, "");
+    }
+
+    /** Returns the input of a fact that was created by one of the methods above. */
+    public Input input() {
+      return Input.valueOf(name);
     }
   }
 
@@ -259,6 +258,27 @@ public record ServerInspection(
   /** Returns the facts of that kind. */
   public Stream<Fact> all(Kind kind) {
     return facts.stream().filter(fact -> fact.kind() == kind);
+  }
+
+  /** Returns a hit with the name and value of each such fact. */
+  Stream<Hit> hits(Kind kind) {
+    return all(kind).map(fact -> Hit.onServer(this, fact.name(), fact.value()));
+  }
+
+  Stream<Hit> hitIf(boolean found) {
+    return hitIf(found, "");
+  }
+
+  Stream<Hit> hitIf(boolean found, String name) {
+    return found ? Stream.of(Hit.onServer(this, name, "")) : Stream.empty();
+  }
+
+  boolean has(Kind kind) {
+    return firstFact(kind).isPresent();
+  }
+
+  boolean lacks(String privilege) {
+    return missingPrivileges(privilege).findAny().isPresent();
   }
 
   Optional<Fact> firstFact(Kind kind) {

@@ -4,13 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.domain.MaintenanceRules;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /** Decides whether a difference between two servers' settings does harm after a promotion. */
 record SettingEffects(ServerInspection primary, ServerInspection standby) {
   /** The harm, and the check that reports it. */
-  record Effect(String check, String text) {}
+  record Effect(Condition check, String text) {}
 
   /** Settings that change the results or the errors that applications get. */
   private static final Pattern BEHAVIOR_PATTERN =
@@ -32,10 +33,11 @@ record SettingEffects(ServerInspection primary, ServerInspection standby) {
     boolean off = actual.equals("off");
     if (MaintenanceRules.LIMIT_SETTINGS.contains(name)) {
       return isLower(actual, expected)
-          ? effect(true, "limits-below-primary", "it could not replay the primary's WAL")
+          ? effect(
+              true, PromotionChecks.LIMITS_BELOW_PRIMARY, "it could not replay the primary's WAL")
           : effect(
               mayBePromoted(),
-              "limits-above-others",
+              RejoinChecks.LIMITS_ABOVE_OTHERS,
               "nodes with a lower limit could not follow it");
     }
     return switch (name) {
@@ -44,11 +46,12 @@ record SettingEffects(ServerInspection primary, ServerInspection standby) {
       case "wal_level" ->
           effect(
               expected.equals("logical") && standby.setting("effective_wal_level").isEmpty(),
-              SettingChecks.WAL_FEATURES_ID,
+              SettingChecks.WAL_FEATURES,
               "logical decoding would be unavailable, which stops subscribers and change data capture");
-      case "fsync" -> effect(off, "no-fsync", "a power failure could corrupt the data");
+      case "fsync" ->
+          effect(off, MaintenanceChecks.NO_FSYNC, "a power failure could corrupt the data");
       case "full_page_writes" ->
-          effect(off, "no-rewind-from", "the former primary could not be rewound");
+          effect(off, RejoinChecks.NO_REWIND_FROM, "the former primary could not be rewound");
       case "wal_log_hints" -> harm(off, "it could not be rewound after the next failover");
       case "archive_timeout" ->
           harm(
@@ -86,7 +89,7 @@ record SettingEffects(ServerInspection primary, ServerInspection standby) {
             primary.archives() && !name.equals("archive_mode"), "WAL might go to another archive")
         : effect(
             primary.archives(),
-            SettingChecks.WAL_FEATURES_ID,
+            SettingChecks.WAL_FEATURES,
             "WAL archiving would stop, which breaks point-in-time recovery");
   }
 
@@ -124,10 +127,10 @@ record SettingEffects(ServerInspection primary, ServerInspection standby) {
   }
 
   private Optional<Effect> harm(boolean applies, String text) {
-    return effect(applies && mayBePromoted(), SettingChecks.SETTINGS_DIFFER_ID, text);
+    return effect(applies && mayBePromoted(), SettingChecks.SETTINGS_DIFFER, text);
   }
 
-  private static Optional<Effect> effect(boolean applies, String check, String text) {
+  private static Optional<Effect> effect(boolean applies, Condition check, String text) {
     return applies ? Optional.of(new Effect(check, text)) : Optional.empty();
   }
 }

@@ -22,7 +22,7 @@ final class StandbyFindings {
 
   /** Returns whether the privilege to clear this standby's slot name is missing. */
   static boolean requiresSlot(ServerInspection standby) {
-    return standby.missingPrivileges("set-primary-slot-name").findAny().isPresent();
+    return standby.lacks("set-primary-slot-name");
   }
 
   /**
@@ -34,7 +34,7 @@ final class StandbyFindings {
     return context
         .promotionAllowedStandbys()
         .filter(candidate -> !candidate.node().maintenance())
-        .filter(candidate -> lacksSlotPrivilege(candidate) || isAtSlotLimit(candidate))
+        .filter(candidate -> candidate.lacks("keep-slots") || isAtSlotLimit(candidate))
         .flatMap(candidate ->
             context
                 .standbys()
@@ -43,10 +43,6 @@ final class StandbyFindings {
                 .filter(slot -> !slot.isEmpty() && !hasUsableSlot(candidate, slot))
                 .map(
                     slot -> Hit.onServer(candidate, slot, slotCreationRemedy(candidate, context))));
-  }
-
-  private static boolean lacksSlotPrivilege(ServerInspection server) {
-    return server.missingPrivileges("keep-slots").findAny().isPresent();
   }
 
   private static boolean isAtSlotLimit(ServerInspection server) {
@@ -90,9 +86,7 @@ final class StandbyFindings {
   /** Reports a cluster-wide finding if every candidate is affected. */
   static Stream<Hit> findFatalCommands(ReadinessContext context) {
     boolean allStandbysAffected =
-        context
-            .promotionAllowedStandbys()
-            .allMatch(it -> it.firstFact(Kind.FATAL_COMMAND).isPresent());
+        context.promotionAllowedStandbys().allMatch(it -> it.has(Kind.FATAL_COMMAND));
     return context
         .standbys()
         .flatMap(standby ->
@@ -144,7 +138,7 @@ final class StandbyFindings {
     return server
         .all(Kind.SLOT)
         .filter(existingSlot -> existingSlot.name().equals(slot))
-        .anyMatch(existingSlot -> existingSlot.value().isEmpty() || !lacksSlotPrivilege(server));
+        .anyMatch(existingSlot -> existingSlot.value().isEmpty() || !server.lacks("keep-slots"));
   }
 
   static boolean needsRemovedWal(ReadinessContext context, ServerInspection standby) {
@@ -153,16 +147,11 @@ final class StandbyFindings {
   }
 
   /** Finds standbys whose password file has no entry for another candidate. */
-  static Stream<Hit> findMissingPasswords(ReadinessContext context) {
-    return context
-        .standbys()
-        .flatMap(standby ->
-            context.cluster().nodes().stream()
-                .filter(node -> !node.equals(standby.node()))
-                .filter(node -> node.promotion() == Promotion.ALLOWED)
-                .filter(node -> !hasPasswordFor(standby, node))
-                .map(node ->
-                    Hit.onServer(standby, node.name(), node.replicationAddress().toString())));
+  static Stream<Hit> findMissingPasswords(ReadinessContext context, ServerInspection standby) {
+    return context.cluster().nodes().stream()
+        .filter(node -> !node.equals(standby.node()) && node.promotion() == Promotion.ALLOWED)
+        .filter(node -> !hasPasswordFor(standby, node))
+        .map(node -> Hit.onServer(standby, node.name(), node.replicationAddress().toString()));
   }
 
   /**
@@ -171,7 +160,7 @@ final class StandbyFindings {
    */
   static boolean hasPasswordFor(ServerInspection standby, Node upstream) {
     HostPort address = upstream.replicationAddress();
-    return standby.firstFact(Kind.PASSWORD_LINE).isEmpty()
+    return !standby.has(Kind.PASSWORD_LINE)
         || standby
             .all(Kind.PASSWORD_LINE)
             .anyMatch(line ->
@@ -180,43 +169,35 @@ final class StandbyFindings {
   }
 
   /** Finds standbys that no other standby could stream from, each with the fix. */
-  static Stream<Hit> findUnusableUpstreams(ReadinessContext context) {
-    boolean verifiesHost =
-        context.standbys().anyMatch(it -> it.firstFact(Kind.CHECKS_HOST).isPresent());
+  static Stream<Hit> findUnusableUpstreams(ReadinessContext context, ServerInspection standby) {
+    boolean verifiesHost = context.standbys().anyMatch(it -> it.has(Kind.CHECKS_HOST));
     boolean separateHosts =
         context.cluster().nodes().stream()
             .map(node -> node.replicationAddress().host())
             .noneMatch(host -> host.startsWith("127.") || LOOPBACK_HOSTS.contains(host));
-    return context
-        .standbys()
-        .flatMap(standby ->
-            Stream.concat(
-                standby
-                    .all(Kind.OTHER_HOST)
-                    .filter(host -> verifiesHost)
-                    .map(host ->
-                        Hit.onServer(
-                            standby,
-                            "its certificate is not valid for %s, and the standbys verify the host name"
-                                .formatted(host.name()),
-                            "Add that name to the certificate, or set the node's"
-                                + " replication address to a name in the certificate.")),
-                standby
-                    .all(Kind.NO_REPLICATION_ENTRY)
-                    .filter(it -> separateHosts)
-                    .map(it ->
-                        Hit.onServer(
-                            standby,
-                            "its pg_hba.conf allows no replication connections from"
-                                + " other hosts",
-                            "Copy the primary's replication entries to its pg_hba.conf"
-                                + " and reload."))));
+    return Stream.concat(
+        standby
+            .all(Kind.OTHER_HOST)
+            .filter(host -> verifiesHost)
+            .map(host ->
+                Hit.onServer(
+                    standby,
+                    "its certificate is not valid for %s, and the standbys verify the host name"
+                        .formatted(host.name()),
+                    "Add that name to the certificate, or set the node's replication address to a name in the certificate.")),
+        standby
+            .all(Kind.NO_REPLICATION_ENTRY)
+            .filter(it -> separateHosts)
+            .map(it ->
+                Hit.onServer(
+                    standby,
+                    "its pg_hba.conf allows no replication connections from other hosts",
+                    "Copy the primary's replication entries to its pg_hba.conf and reload.")));
   }
 
   /** Finds the expired certificates of the servers that standbys may have to stream from. */
   static Stream<Hit> findExpiredCertificates(ReadinessContext context) {
-    boolean verified =
-        context.standbys().anyMatch(it -> it.firstFact(Kind.CHECKS_CERTIFICATE).isPresent());
+    boolean verified = context.standbys().anyMatch(it -> it.has(Kind.CHECKS_CERTIFICATE));
     return context
         .respondingServers()
         .filter(server -> !server.inRecovery() || server.node().promotion() != Promotion.NEVER)

@@ -1,15 +1,18 @@
 package org.failoverdashboard.core.readiness;
 
+import static java.time.Duration.ofSeconds;
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.checkEachStandby;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.check;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.SynchronizedStandbySlots;
+import org.failoverdashboard.core.api.FindingAlert.Evidence;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.slots.LogicalSlot;
@@ -25,45 +28,44 @@ final class SynchronizedSlotChecks {
   private static final String TRADE_OFF_NOTE =
       " Consumers can get ahead of an unlisted standby, and keep changes that a failover to it loses.";
 
+  /** One readiness check may run while a standby reconnects. */
+  private static final Duration TWO_CHECKS = ofSeconds(40);
+
   static final List<ReadinessCheck> CHECKS =
       List.of(
-          new ReadinessCheck(
-              "logical-consumers-blocked",
-              WORTH_KNOWING,
-              "the primary has a failover slot, and its synchronized_standby_slots names an inactive, missing or invalidated slot",
-              context ->
-                  context.primary().stream()
-                      .filter(SynchronizedSlotChecks::hasFailoverSlot)
-                      .flatMap(primary ->
-                          findProblemSlots(
-                              primary, slot -> problemOnPrimary(context, primary, slot))),
-              "Logical consumers of {node} are blocked: synchronized_standby_slots makes them wait for {name}.",
-              "Restore the standby, or remove its slot from the list until it streams again."
-                  + TRADE_OFF_NOTE,
-              SET_SLOTS_SQL),
-          new ReadinessCheck(
-              "subscribers-would-wait",
-              WORTH_KNOWING,
-              "synchronized_standby_slots of a standby names its own slot, the primary's, or one that it lacks",
-              checkEachStandby((context, standby) ->
+          check("logical-consumers-blocked", WORTH_KNOWING)
+              .onPrimary((context, server) ->
+                  findProblemSlots(server, slot -> problemOnPrimary(context, server, slot))
+                      .filter(_ -> hasFailoverSlot(server)))
+              .texts(
+                  "the primary has a failover slot, and its synchronized_standby_slots names an inactive, missing or invalidated slot",
+                  "Logical consumers of {node} are blocked: synchronized_standby_slots makes them wait for {name}.",
+                  "Restore the standby, or remove its slot from the list until it streams again."
+                      + TRADE_OFF_NOTE)
+              .sql(SET_SLOTS_SQL)
+              .urgent("Logical consumers blocked")
+              .warning(
+                  TWO_CHECKS, Evidence.CHECK_PASSES, "Logical consumers no longer wait for a slot"),
+          check("subscribers-would-wait", WORTH_KNOWING)
+              .onStandbys((context, standby) ->
                   findProblemSlots(
                       standby,
                       slot ->
                           Optional.of(slot)
-                              .filter(_ -> blocksAfterFailover(context, standby, slot)))),
-              "If {node} is promoted, its logical subscribers may stall: synchronized_standby_slots makes them wait for {name}.",
-              "List only the slots of the other standbys, and add a former primary's slot after it has rejoined."
-                  + TRADE_OFF_NOTE,
-              SET_SLOTS_SQL),
-          new ReadinessCheck(
-              "logical-consumers-unprotected",
-              WORTH_KNOWING,
-              "a standby has a synchronized slot, and the primary's synchronized_standby_slots does not name that standby's slot",
-              SynchronizedSlotChecks::findUnlistedStandbys,
-              "Logical consumers can get ahead of {node}. A failover to it drops its synchronized slots, so that they stop instead of skipping commits.",
-              "Failover Dashboard lists a standby once it has caught up. That needs this grant, and PostgreSQL 17.7, 18.1 or later."
-                  + " If the list is your own, add the standby's slot, or reset the setting.",
-              "GRANT ALTER SYSTEM ON PARAMETER synchronized_standby_slots TO {value}"));
+                              .filter(_ -> blocksAfterFailover(context, standby, slot))))
+              .texts(
+                  "synchronized_standby_slots of a standby names its own slot, the primary's, or one that it lacks",
+                  "If {node} is promoted, its logical subscribers may stall: synchronized_standby_slots makes them wait for {name}.",
+                  "List only the slots of the other standbys, and add a former primary's slot after it has rejoined."
+                      + TRADE_OFF_NOTE)
+              .sql(SET_SLOTS_SQL),
+          check("logical-consumers-unprotected", WORTH_KNOWING)
+              .detect(SynchronizedSlotChecks::findUnlistedStandbys)
+              .texts(
+                  "a standby has a synchronized slot, and the primary's synchronized_standby_slots does not name that standby's slot",
+                  "Logical consumers can get ahead of {node}. A failover to it drops its synchronized slots, so that they stop instead of skipping commits.",
+                  "Failover Dashboard lists a standby once it has caught up. That needs this grant, and PostgreSQL 17.7, 18.1 or later. If the list is your own, add the standby's slot, or reset the setting.")
+              .sql("GRANT ALTER SYSTEM ON PARAMETER synchronized_standby_slots TO {value}"));
 
   private SynchronizedSlotChecks() {}
 
@@ -102,7 +104,7 @@ final class SynchronizedSlotChecks {
     ServerInspection primary = context.primary().orElse(null);
     if (primary == null
         || !context.cluster().policy().preserveLogicalSlots()
-        || context.ownership().isMonitorOnly()) {
+        || context.isMonitorOnly()) {
       return Stream.empty();
     }
     String role = primary.firstFact(Kind.SERVER).map(ServerInspection.Fact::more).orElse("");
@@ -137,10 +139,10 @@ final class SynchronizedSlotChecks {
   private static boolean isAdvancedAutomatically(
       ReadinessContext context, ServerInspection primary, String slot) {
     boolean slotsMaintained =
-        !context.ownership().isMonitorOnly()
+        !context.isMonitorOnly()
             && !context.cluster().paused()
             && !primary.node().maintenance()
-            && primary.missingPrivileges("keep-slots").findAny().isEmpty()
+            && !primary.lacks("keep-slots")
             && primary.all(Kind.SLOT_RETENTION).anyMatch(it -> it.name().equals(slot));
     return slotsMaintained
         && context.respondingServers().anyMatch(owner -> ownsSlot(owner, slot))

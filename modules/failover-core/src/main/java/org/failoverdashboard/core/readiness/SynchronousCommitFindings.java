@@ -34,13 +34,12 @@ final class SynchronousCommitFindings {
 
   private SynchronousCommitFindings() {}
 
-  static Stream<Hit> allCandidatesBlocked(ReadinessContext context) {
-    List<Node> candidates = context.candidates().map(PromotionCandidate::node).toList();
-    return !candidates.isEmpty() && candidates.stream().allMatch(context::blocksPromotion)
-        ? Stream.of(
-            Hit.clusterWide(
-                candidates.stream().map(Node::name).collect(Collectors.joining(", ")), ""))
-        : Stream.empty();
+  static Stream<Hit> findWeakerProtection(ReadinessContext context, ServerInspection primary) {
+    return context
+        .standbys()
+        .flatMap(standby ->
+            describeWeakerProtection(context, primary, standby).stream()
+                .map(it -> Hit.onServer(standby, it, protectionSql(context, primary))));
   }
 
   static Stream<Hit> findBlockedCommits(ServerInspection primary) {
@@ -48,13 +47,9 @@ final class SynchronousCommitFindings {
     SynchronousSetting setting = SynchronousSetting.of(standbyNames);
     long streamingCount = countConfirmingStandbys(primary, streamingStandbyNames(primary));
     boolean fenced = FencingStandbyNames.isFencingValue(standbyNames);
-    return waitsForStandbys(primary) && !fenced && streamingCount < setting.needed()
-        ? Stream.of(
-            Hit.onServer(
-                primary,
-                "%d standby(s), with %d streaming".formatted(setting.needed(), streamingCount),
-                ""))
-        : Stream.empty();
+    return primary.hitIf(
+        waitsForStandbys(primary) && !fenced && streamingCount < setting.needed(),
+        "%d standby(s), with %d streaming".formatted(setting.needed(), streamingCount));
   }
 
   /** Whether commits wait for standbys at all, where some are named. */

@@ -2,15 +2,21 @@ package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.HOLDS_WRITES_UP;
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.check;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.ClientProblem.Cause;
+import org.failoverdashboard.core.api.Condition;
+import org.failoverdashboard.core.api.Condition.Input;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.readiness.HostCheck.Status;
 import org.failoverdashboard.core.readiness.HostCheck.Subject;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
@@ -23,84 +29,78 @@ import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 final class UnverifiedChecks {
   static final List<ReadinessCheck> CHECKS =
       List.of(
-          new ReadinessCheck(
-              "server-checks",
-              WORTH_KNOWING,
-              "a server could not be inspected",
-              context ->
-                  sortedServers(context).stream()
-                      .filter(
-                          server -> !server.hasResponded() && !context.ownership().isMonitorOnly())
-                      .map(server -> Hit.onServer(server, "", "")),
-              "The settings, slots and access rules of {node} were not checked, because it could not be queried.",
-              "Restore access to {node}."),
-          new ReadinessCheck(
-              "privileged-checks",
-              WORTH_KNOWING,
-              "the role may not read what a check needs",
-              context -> findUnverifiedFacts(context, fact -> !fact.more().isEmpty()),
-              "Not verified: {name}.",
-              "Grant the privileges as a superuser on the primary, in the database that Failover Dashboard connects to.",
-              "{value}"),
-          new ReadinessCheck(
-              "query-checks",
-              WORTH_KNOWING,
-              "a check has no access to a database or file, or the query of one that is no condition of readiness fails",
-              context ->
+          check("server-checks", WORTH_KNOWING)
+              .given(context -> !context.isMonitorOnly())
+              .detect(it ->
+                  sortedServers(it).stream()
+                      .flatMap(server -> server.hitIf(!server.hasResponded())))
+              .texts(
+                  "a server could not be inspected",
+                  "The settings, slots and access rules of {node} were not checked, because it could not be queried.",
+                  "Restore access to {node}.")
+              .traits(Trait.BLOCKS_SETUP)
+              .hides(Input.SERVER),
+          check("privileged-checks", WORTH_KNOWING)
+              .detect(context -> findUnverifiedFacts(context, fact -> !fact.more().isEmpty()))
+              .texts(
+                  "the role may not read what a check needs",
+                  "Not verified: {name}.",
+                  "Grant the privileges as a superuser on the primary, in the database that Failover Dashboard connects to.")
+              .sql("{value}"),
+          check("query-checks", WORTH_KNOWING)
+              .detect(context ->
                   findUnverifiedFacts(
-                      context, fact -> fact.more().isEmpty() && !hidesBlocker(fact)),
-              "Not verified: {name}.",
-              "Correct that error. If pg_hba.conf rejects the connection, add the database to the role's entry on every node, and reload."),
-          new ReadinessCheck(
-              "failed-checks",
-              HOLDS_WRITES_UP,
-              "the query of a check that is a condition of readiness fails. The cluster is then not ready, but no operation is blocked",
-              context -> findUnverifiedFacts(context, UnverifiedChecks::hidesBlocker),
-              "A failover might not work, because a check failed to run: {name}.",
-              "Correct that error. The check then runs again by itself."),
-          new ReadinessCheck(
-              "route-checks",
-              WORTH_KNOWING,
-              "the route through the client address or a pooler cannot be tested",
-              context ->
+                      context, fact -> fact.more().isEmpty() && !hidesBlocker(fact)))
+              .texts(
+                  "a check has no access to a database or file, or the query of one that is no condition of readiness fails",
+                  "Not verified: {name}.",
+                  "Correct that error. If pg_hba.conf rejects the connection, add the database to the role's entry on every node, and reload."),
+          check("failed-checks", HOLDS_WRITES_UP)
+              .detect(context -> findUnverifiedFacts(context, UnverifiedChecks::hidesBlocker))
+              .texts(
+                  "the query of a check that is a condition of readiness fails. The cluster is then not ready, but no operation is blocked",
+                  "A failover might not work, because a check failed to run: {name}.",
+                  "Correct that error. The check then runs again by itself."),
+          check("route-checks", WORTH_KNOWING)
+              .detect(context ->
                   context.deployment().clientProblems().stream()
                       .filter(it ->
                           it.cause() == Cause.ADDRESS_UNVERIFIED
                               || it.cause() == Cause.POOLER_UNVERIFIED)
-                      .map(it -> Hit.clusterWide(it.subject(), it.detail())),
-              "Whether applications reach the primary through {name} is unknown: {value}.",
-              "Follow the finding client-address-unverified or pooler-unverified."),
-          new ReadinessCheck(
-              "client-access-checks",
-              WORTH_KNOWING,
-              "a standby's pg_hba.conf may or may not admit a client",
-              HbaRules::findDoubtfulClients,
-              "It is not known whether {node} would admit {value}.",
-              "Use the primary's authentication method and an IP address range in that entry, or test a login from that client."),
-          new ReadinessCheck(
-              "load-balancer-checks",
-              WORTH_KNOWING,
-              "a load balancer is absent while the polls of an instance are not shared",
-              DependentChecks::findUnknownLoadBalancers,
-              "It is not known whether {value} still polls, because the leader instance lacks the recent polls of an instance.",
-              "If this lasts, restore each instance's connection to Redis."),
-          new ReadinessCheck(
-              "host-checks",
-              WORTH_KNOWING,
-              "a test on a host could not run",
-              UnverifiedChecks::findUnverifiedHostChecks,
-              "Not checked on {name}: {value}.",
-              "Run failover setup {address} if a node has no host access, or update a manually installed rejoin.sh after each upgrade. Otherwise the checks run again by themselves."));
+                      .map(it -> Hit.clusterWide(it.subject(), it.detail())))
+              .texts(
+                  "the route through the client address or a pooler cannot be tested",
+                  "Whether applications reach the primary through {name} is unknown: {value}.",
+                  "Follow the finding about that route.")
+              .hides(Input.ROUTES),
+          check("client-access-checks", WORTH_KNOWING)
+              .detect(HbaRules::findDoubtfulClients)
+              .texts(
+                  "a standby's pg_hba.conf may or may not admit a client",
+                  "It is not known whether {node} would admit {value}.",
+                  "Use the primary's authentication method and an IP address range in that entry, or test a login from that client."),
+          check("load-balancer-checks", WORTH_KNOWING)
+              .detect(DependentChecks::findUnknownLoadBalancers)
+              .texts(
+                  "a load balancer is absent while the polls of an instance are not shared",
+                  "It is not known whether {value} still polls, because the leader instance lacks the recent polls of an instance.",
+                  "If this lasts, restore each instance's connection to Redis.")
+              .hides(Input.POLLS),
+          check("host-checks", WORTH_KNOWING)
+              .detect(UnverifiedChecks::findUnverifiedHostChecks)
+              .texts(
+                  "a test on a host could not run",
+                  "Not checked on {name}: {value}.",
+                  "Run failover setup {address} if a node has no host access, or update a manually installed rejoin.sh after each upgrade. Otherwise the checks run again by themselves.")
+              .traits(Trait.BLOCKS_SETUP)
+              .hides(Input.HOSTS));
 
   private UnverifiedChecks() {}
 
-  /** Returns the checks that must not run, because they would take hidden rows for a fault. */
-  static List<String> withHiddenInput(ReadinessContext context) {
-    return context
-        .primaryFacts(Kind.UNVERIFIED)
-        .filter(fact -> fact.name().equals(ServerInspection.SESSION_CHECKS))
-        .flatMap(UnverifiedChecks::checkIds)
-        .toList();
+  /** Returns whether the check must not run, because it would take hidden rows for a fault. */
+  static boolean isSkipped(Condition check, ReadinessContext context) {
+    return check.inputs().contains(Input.SESSIONS)
+        && context.primaryFacts(Kind.UNVERIFIED).anyMatch(it -> it.input() == Input.SESSIONS);
   }
 
   /** The inspections end in any order, which must not look like a changed result. */
@@ -108,15 +108,13 @@ final class UnverifiedChecks {
     return context.servers().stream().sorted(Comparator.comparing(it -> it.node().name())).toList();
   }
 
-  private static Stream<String> checkIds(Fact fact) {
-    return Stream.of(fact.name().split(", ", -1));
+  private static Stream<ReadinessCheck> checksNeeding(Input input) {
+    return ReadinessTable.CHECKS.stream().filter(check -> check.inputs().contains(input));
   }
 
   private static boolean hidesBlocker(Fact fact) {
-    List<String> ids = checkIds(fact).toList();
     return fact.kind() == Kind.FAILED_QUERY
-        && ReadinessTable.CHECKS.stream()
-            .anyMatch(check -> ids.contains(check.id()) && check.severity().preventsReadiness());
+        && checksNeeding(fact.input()).anyMatch(check -> check.severity().preventsReadiness());
   }
 
   /** Privileges replicate, so each cause is reported once, with its nodes. */
@@ -134,20 +132,22 @@ final class UnverifiedChecks {
   }
 
   private static Stream<Hit> describe(ReadinessContext context, Fact fact, List<String> nodes) {
-    List<String> checks = checkIds(fact).filter(id -> ReadinessTable.applies(id, context)).toList();
+    String checks =
+        fact.input() == Input.SERVER
+            ? "all checks"
+            : checksNeeding(fact.input())
+                .filter(check -> ReadinessTable.applies(check, context))
+                .map(Condition::id)
+                .collect(Collectors.joining(", "));
+    String text = "%s on %s (%s)".formatted(checks, String.join(", ", nodes), fact.value());
     return checks.isEmpty()
         ? Stream.empty()
-        : Stream.of(
-            Hit.clusterWide(
-                "%s on %s (%s)"
-                    .formatted(String.join(", ", checks), String.join(", ", nodes), fact.value()),
-                fact.more()));
+        : Stream.of(new Hit(Optional.empty(), text, fact.more(), null, fact.input()));
   }
 
   private static Stream<Hit> findUnverifiedHostChecks(ReadinessContext context) {
     return context.deployment().hostChecks().stream()
-        .filter(
-            check -> check.status() == Status.UNVERIFIED && !context.ownership().isMonitorOnly())
+        .filter(check -> check.status() == Status.UNVERIFIED && !context.isMonitorOnly())
         .map(check ->
             Hit.clusterWide(
                 check.node(),

@@ -79,8 +79,8 @@ public final class VerdictRules {
   }
 
   private static String describeBacklogs(Readiness readiness) {
-    return readiness.findings().stream()
-        .filter(it -> it.check().equals(ReplayChecks.BACKLOG_ID))
+    return readiness
+        .findingsOf(ReplayChecks.BACKLOG)
         .map(it -> " " + it.consequence())
         .collect(Collectors.joining());
   }

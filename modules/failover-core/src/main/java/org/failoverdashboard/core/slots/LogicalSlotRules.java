@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param originals the slots to keep; empty if the server should hold no copies
  */
 public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState server) {
-  /** The id of the readiness check, the veto and its override. */
-  public static final String SLOT_LOSS_RULE = "logical-slot-loss";
 
   /** A change to the server. */
   public sealed interface Task {

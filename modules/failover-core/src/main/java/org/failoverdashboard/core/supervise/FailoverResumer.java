@@ -17,6 +17,7 @@ import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.PromotionAssessment;
 import org.failoverdashboard.core.plan.Switchover;
+import org.failoverdashboard.core.readiness.OwnershipChecks;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -177,7 +178,10 @@ final class FailoverResumer {
     supervised.takeClaim(claim);
     String reason = "another failover manager now controls the servers";
     supervised.execute(
-        claim, open, failover -> failover.abandonWithoutRollback(null, "watched-only", reason));
+        claim,
+        open,
+        failover ->
+            failover.abandonWithoutRollback(null, OwnershipChecks.MONITOR_ONLY.id(), reason));
   }
 
   private boolean isDown(ClusterObservations observations, NodeId node) {

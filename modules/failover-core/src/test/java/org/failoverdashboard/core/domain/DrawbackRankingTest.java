@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.SnapshotPayload;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,16 +25,22 @@ class DrawbackRankingTest {
         0,
         "alpha",
         false,
-        List.of(
-            new Finding(
-                betaCheck, Finding.Severity.WORTH_KNOWING, "beta", "beta has a fault.", "", null),
-            new Finding(
-                gammaCheck,
-                Finding.Severity.WORTH_KNOWING,
-                "gamma",
-                "gamma has a fault.",
-                "",
-                null)));
+        List.of(finding(betaCheck, "beta"), finding(gammaCheck, "gamma")));
+  }
+
+  private static Finding finding(String check, String node) {
+    Condition condition = ReadinessTable.find(check).orElseThrow();
+    List<String> outages = check.equals("load-balancer-incomplete") ? List.of(node) : List.of();
+    return new Finding(
+        condition,
+        condition.severity(),
+        node,
+        null,
+        node + " has a fault.",
+        "",
+        null,
+        outages,
+        Set.of());
   }
 
   private static String first(List<PromotionCandidate> candidates) {

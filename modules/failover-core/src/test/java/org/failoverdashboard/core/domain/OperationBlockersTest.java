@@ -2,13 +2,16 @@ package org.failoverdashboard.core.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.OperationBlocker;
 import org.failoverdashboard.core.api.OperationBlocker.SuggestedAction;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,13 +21,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OperationBlockersTest {
   @Test
   void everyOverrideDescribesItsRisk() {
-    assertThat(OperationBlockers.RISKS)
+    Map<String, String> risks = new HashMap<>(OperationBlockers.RISKS);
+    ReadinessTable.overridable().forEach(it -> risks.put(it.id(), it.risk().description()));
+
+    assertThat(risks)
         .containsOnlyKeys(
             Stream.concat(
                     ManualFailoverRequest.OVERRIDABLE_GUARDS.stream(),
                     SwitchoverRules.OVERRIDABLE_GUARDS.stream())
                 .toList());
-    assertThat(OperationBlockers.RISKS.values()).allSatisfy(risk -> assertThat(risk).endsWith("."));
+    assertThat(risks.values()).allSatisfy(risk -> assertThat(risk).endsWith("."));
   }
 
   static Stream<Arguments> overridableCases() {

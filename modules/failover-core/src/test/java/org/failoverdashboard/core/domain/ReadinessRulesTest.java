@@ -13,6 +13,7 @@ import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,13 +24,14 @@ class ReadinessRulesTest {
 
   private static Readiness readinessWithFinding(
       boolean monitorOnly, Severity severity, @Nullable String node) {
-    return readinessWithFinding("a-check", monitorOnly, severity, node);
+    return readinessWithFinding("pgpool", monitorOnly, severity, node);
   }
 
   private static Readiness readinessWithFinding(
       String checkId, boolean monitorOnly, Severity severity, @Nullable String node) {
     Finding finding =
-        new Finding(checkId, severity, node, node + " is broken.", "Fix it.", "FIX IT");
+        new Finding(
+            ReadinessTable.find(checkId).orElseThrow(), severity, node, node + " is broken.");
     return new Readiness(Instant.EPOCH, 0, "alpha", monitorOnly, List.of(finding));
   }
 
@@ -60,7 +62,9 @@ class ReadinessRulesTest {
     assertThat(
             switchOver("beta", readinessWithFinding(false, Severity.FORBIDS_SWITCHOVER, "alpha"))
                 .vetoes())
-        .containsExactly(new GuardVeto("a-check", "alpha is broken", "Fix it."));
+        .containsExactly(
+            new GuardVeto(
+                "pgpool", "alpha is broken", ReadinessTable.find("pgpool").orElseThrow().remedy()));
     assertThat(
             switchOver("beta", readinessWithFinding(false, Severity.FORBIDS_SWITCHOVER, "beta"))
                 .reason())
@@ -162,7 +166,7 @@ class ReadinessRulesTest {
             readinessWithFinding(false, Severity.FORBIDS_BOTH, null));
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
-    assertThat(decision.vetoes()).extracting(GuardVeto::guard).containsExactly("a-check");
+    assertThat(decision.vetoes()).extracting(GuardVeto::guard).containsExactly("pgpool");
   }
 
   /** A dead primary leaves nothing to be careful of; only where nothing can be done nothing is. */

@@ -14,6 +14,7 @@ import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.OperationBlocker;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
@@ -30,13 +31,15 @@ final class TargetVetoesTest {
           false,
           List.of(
               new Finding(
-                  "standbys-cannot-follow",
+                  ReadinessTable.find("standbys-cannot-follow").orElseThrow(),
                   Finding.Severity.HOLDS_WRITES_UP,
+                  null,
                   null,
                   "Commits would block.",
                   "Fix the login.",
                   null,
-                  List.of("beta"))));
+                  List.of("beta"),
+                  Set.of())));
 
   static Stream<Arguments> knownOutages() {
     return Stream.of(

@@ -40,7 +40,7 @@ class DataChecksTest {
     useCollations("2.36", "2.36");
     servers
         .addFact("alpha", Kind.UNLOGGED, "shop", "public.baskets", "")
-        .addFact("alpha", Kind.UNVERIFIED, "unlogged-tables", "database crm: denied", "")
+        .addFact("alpha", Kind.UNVERIFIED, "UNLOGGED_TABLES", "database crm: denied", "")
         .addFact("gamma", Kind.CONNINFO_PASSWORD, "password", "", "")
         .lacksPrivileges("set-log-min-messages");
     List<String> remaining =

@@ -1,7 +1,6 @@
 package org.failoverdashboard.core.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.core.slots.LogicalSlotRules.SLOT_LOSS_RULE;
 
 import java.util.List;
 import java.util.Set;
@@ -18,6 +17,8 @@ import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.junit.jupiter.api.Test;
 
 class LogicalSlotLossTest {
+  private static final String SLOT_LOSS_RULE = "logical-slot-loss";
+
   private static final LogicalSlotState WITH_SLOT =
       new LogicalSlotState(
           Set.of(),

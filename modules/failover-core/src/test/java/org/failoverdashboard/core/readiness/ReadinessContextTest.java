@@ -56,7 +56,12 @@ class ReadinessContextTest {
                 new DeploymentFacts(true, true, true, null, null),
                 servers.ownership())
             .withFindings(
-                List.of(new Finding("any", severity, "beta", "It is so.", "Fix it.", null)));
+                List.of(
+                    new Finding(
+                        ReadinessTable.find("recovery-target").orElseThrow(),
+                        severity,
+                        "beta",
+                        "It is so.")));
 
     assertThat(context.blocksPromotion(cluster.node("beta")))
         .isEqualTo(severity == Severity.FORBIDS_BOTH);

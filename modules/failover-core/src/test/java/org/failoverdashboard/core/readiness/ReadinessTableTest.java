@@ -13,6 +13,7 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.ClientProblem.Cause;
+import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
@@ -104,7 +105,7 @@ class ReadinessTableTest {
                     .lacksPrivileges("set-log-min-messages"),
             "password-logged beta"),
         new Case(
-            it -> it.addFact("alpha", Kind.UNVERIFIED, "unlogged-tables", "denied", ""),
+            it -> it.addFact("alpha", Kind.UNVERIFIED, "UNLOGGED_TABLES", "denied", ""),
             "databases-unscanned beta",
             "databases-unscanned gamma"),
         new Case(it -> it.withoutHostAccess(), "login-untested"),
@@ -834,7 +835,7 @@ class ReadinessTableTest {
   @Test
   void undetachableStandbyIsNeverPromoted() {
     assertThat(ReadinessTable.CHECKS)
-        .filteredOn(row -> Readiness.preventsDetach(row.id()))
+        .filteredOn(row -> row.has(Condition.Trait.PREVENTS_DETACH))
         .hasSizeGreaterThan(1)
         .allSatisfy(row -> assertThat(row.severity()).isEqualTo(Severity.FORBIDS_BOTH));
   }
@@ -952,8 +953,8 @@ class ReadinessTableTest {
     Readiness readiness =
         healthy()
             .refusesConnection("gamma", "08001")
-            .addFact("alpha", Kind.UNVERIFIED, "wal-gone", "denied", "GRANT x")
-            .addFact("beta", Kind.UNVERIFIED, "hba-invalid", "no file", "")
+            .addFact("alpha", Kind.UNVERIFIED, "WAL_FILES", "denied", "GRANT x")
+            .addFact("beta", Kind.UNVERIFIED, "HBA_RULES", "no file", "")
             .clientProblem(Cause.ADDRESS_UNVERIFIED)
             .hostCheck("beta", HostCheck.Subject.SPACE, "", HostCheck.Status.UNVERIFIED)
             .readiness();
@@ -969,7 +970,7 @@ class ReadinessTableTest {
   @Test
   void failedQueryOfBlockingCheckIsNotReadyButBlocksNoOperation() {
     Readiness readiness =
-        healthy().addFact("beta", Kind.FAILED_QUERY, "alter-system-fails", "error", "").readiness();
+        healthy().addFact("beta", Kind.FAILED_QUERY, "ALTER_SYSTEM_TEST", "error", "").readiness();
 
     assertThat(readiness.ready()).isFalse();
     assertThat(readiness.blockers().getFirst().consequence())
@@ -977,7 +978,7 @@ class ReadinessTableTest {
     assertThat(readiness.findings()).isEqualTo(healthy().readiness().findings());
 
     Readiness advice =
-        healthy().addFact("beta", Kind.FAILED_QUERY, "other-locales", "error", "").readiness();
+        healthy().addFact("beta", Kind.FAILED_QUERY, "COLLATIONS", "error", "").readiness();
     assertThat(advice.ready()).isTrue();
     assertThat(advice.unverified()).extracting(Finding::check).containsExactly("query-checks");
   }
@@ -987,12 +988,8 @@ class ReadinessTableTest {
     Readiness readiness =
         healthy()
             .lacksPrivileges("promote", "set-primary-conninfo")
-            .addFact(
-                "alpha",
-                Kind.UNVERIFIED,
-                "alter-system-fails, unlogged-tables",
-                "denied",
-                "GRANT x")
+            .addFact("alpha", Kind.UNVERIFIED, "ALTER_SYSTEM_TEST", "denied", "GRANT x")
+            .addFact("alpha", Kind.UNVERIFIED, "UNLOGGED_TABLES", "denied", "GRANT x")
             .readiness();
 
     assertThat(readiness.unverified())

@@ -66,7 +66,7 @@ class ReplayChecksTest {
 
   private static List<String> withBacklogOnGamma(TestCluster cluster) {
     return new Answers(cluster)
-        .replayBacklog("gamma", null).findings(ReplayChecks.BACKLOG_ID).stream()
+        .replayBacklog("gamma", null).findings("replay-backlog").stream()
             .map(Finding::consequence)
             .toList();
   }

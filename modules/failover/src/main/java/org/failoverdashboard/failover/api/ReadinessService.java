@@ -30,9 +30,6 @@ public interface ReadinessService {
   /** Returns the latest result of every checked cluster. */
   List<Readiness> all();
 
-  /** Returns the ids of all checks. */
-  List<String> checks();
-
   /** Returns whether any node had WAL archiving configured at the last check. */
   boolean archives(ClusterId cluster);
 

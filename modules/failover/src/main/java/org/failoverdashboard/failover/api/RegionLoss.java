@@ -2,7 +2,9 @@ package org.failoverdashboard.failover.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 
 /**
  * The predicted impact of a region failure.
@@ -42,14 +44,12 @@ public record RegionLoss(
     return !hasPrimary || failoverPrediction.writesWait() != null;
   }
 
-  /** An external manager replaces a failed primary, unless it is paused or unresponsive. */
+  /** An external manager replaces a failed primary, unless it is paused. */
   private static boolean isManaged(FailoverPrediction failoverPrediction) {
-    List<String> vetoingGuards =
-        failoverPrediction.decision().vetoes().stream().map(GuardVeto::guard).toList();
-    return (vetoingGuards.contains("managed-elsewhere")
-            || vetoingGuards.contains("patroni")
-            || vetoingGuards.contains("cloudnativepg"))
-        && !vetoingGuards.contains("cloudnativepg-paused")
-        && vetoingGuards.stream().noneMatch(guard -> guard.startsWith("patroni-"));
+    List<GuardVeto> vetoes = failoverPrediction.decision().vetoes();
+    return vetoes.stream()
+            .anyMatch(it -> ReadinessTable.hasTrait(it.guard(), Trait.MANAGER_FAILS_OVER))
+        && vetoes.stream()
+            .noneMatch(it -> ReadinessTable.hasTrait(it.guard(), Trait.MANAGER_PAUSED));
   }
 }

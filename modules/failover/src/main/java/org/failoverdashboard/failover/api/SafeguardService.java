@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Lets a user accept that a cluster has lost a safeguard. */
 public interface SafeguardService {
   /**
-   * Ends the finding {@code archiving-stopped}. It returns if archiving starts and stops again.
+   * Ends the finding that archiving has stopped. It returns if archiving starts and stops again.
    *
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException without that
    *     finding

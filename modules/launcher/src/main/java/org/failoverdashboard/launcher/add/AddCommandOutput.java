@@ -6,14 +6,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
+import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Finding.Severity;
+import org.failoverdashboard.core.readiness.PromotionChecks;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
 /** Formats API responses as terminal output for {@code ./failover add}. */
 final class AddCommandOutput {
-  private static final String AUTOMATIC_FAILOVER_OFF = "automatic-failover-off";
-  private static final String LOSS_NOT_ALLOWED = "loss-not-allowed";
+
   private static final Set<String> PRIMARY_FAILURE_KINDS =
       Set.of(Diagnosis.Kind.PRIMARY_DEAD.name(), Diagnosis.Kind.PRIMARY_UNREACHABLE.name());
 
@@ -106,18 +108,18 @@ final class AddCommandOutput {
     if (readiness.path("ready").asBoolean()) {
       return cluster + describeReadyState(explanation);
     }
-    List<String> blockingChecks =
+    List<Condition> blockingChecks =
         readiness
             .path("findings")
             .valueStream()
             .filter(finding -> severity(finding).forbidsFailover())
-            .map(finding -> finding.path("check").asText())
+            .flatMap(finding -> ReadinessTable.find(finding.path("check").asText()).stream())
             .toList();
     // The verdict can be newer than the findings.
     if (blockingChecks.isEmpty()) {
       return cluster + " is not ready for failover: " + readiness.at("/verdict/reason").asText();
     }
-    return blockingChecks.equals(List.of(AUTOMATIC_FAILOVER_OFF))
+    return blockingChecks.equals(List.of(PromotionChecks.AUTOMATIC_FAILOVER_OFF))
         ? cluster
             + " is monitored. To enable automatic failover, run: ./failover add "
             + serverArgument
@@ -125,7 +127,7 @@ final class AddCommandOutput {
         : cluster
             + " is monitored, but would not fail over automatically. Fix the blocking"
             + " problems listed above, then run this again."
-            + (blockingChecks.contains(LOSS_NOT_ALLOWED)
+            + (blockingChecks.contains(PromotionChecks.LOSS_NOT_ALLOWED)
                 ? dataLossPolicyPrompt(serverArgument)
                 : "");
   }

@@ -20,7 +20,7 @@ import org.failoverdashboard.common.postgres.SynchronizedStandbySlots;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Finding;
-import org.failoverdashboard.core.slots.LogicalSlotRules;
+import org.failoverdashboard.core.readiness.SwitchoverChecks;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.Operation.State;
@@ -133,9 +133,9 @@ class LogicalSlotsIT {
 
       Operation refusedOperation = run(lab, Kind.SWITCHOVER);
       assertThat(refusedOperation.state()).isEqualTo(State.REFUSED);
-      assertThat(refusedOperation.rule()).isEqualTo(LogicalSlotRules.SLOT_LOSS_RULE);
+      assertThat(refusedOperation.rule()).isEqualTo(SwitchoverChecks.LOGICAL_SLOT_LOSS.id());
 
-      assertThat(run(lab, Kind.SWITCHOVER, LogicalSlotRules.SLOT_LOSS_RULE).state())
+      assertThat(run(lab, Kind.SWITCHOVER, SwitchoverChecks.LOGICAL_SLOT_LOSS.id()).state())
           .isEqualTo(State.COMPLETED);
       awaitSlotCount(lab, standbys, 0);
       assertThat(slots(lab, first, "true"))

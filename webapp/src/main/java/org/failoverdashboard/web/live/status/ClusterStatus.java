@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -70,10 +71,8 @@ public record ClusterStatus(
           readiness.monitorOnly(),
           readiness.findings().size(),
           readiness.unverified().size(),
-          readiness.findings().stream()
-              .anyMatch(it -> Readiness.ROUTING_FAULTS.contains(it.check())),
-          readiness.findings().stream()
-              .anyMatch(it -> it.check().equals("application-locked-out")));
+          readiness.has(Trait.MISROUTES_CLIENTS),
+          readiness.has(Trait.LOCKS_OUT_CLIENTS));
     }
 
     /** The verdict is never READY during an outage, which can be newer than this summary. */

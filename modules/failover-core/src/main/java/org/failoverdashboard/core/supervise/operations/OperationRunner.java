@@ -22,7 +22,7 @@ import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.PrimaryShutdown;
 import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.SwitchoverOptions;
-import org.failoverdashboard.core.slots.LogicalSlotRules;
+import org.failoverdashboard.core.readiness.SwitchoverChecks;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.SupervisedCluster;
 import org.failoverdashboard.core.supervise.SupervisorContext;
@@ -125,10 +125,14 @@ public final class OperationRunner {
           supervisorContext
               .slots()
               .prepare(
-                  cluster, target, operation.overrides().contains(LogicalSlotRules.SLOT_LOSS_RULE));
+                  cluster,
+                  target,
+                  operation.overrides().contains(SwitchoverChecks.LOGICAL_SLOT_LOSS.id()));
     } catch (NodeOperationException error) {
       refuse(
-          operation, toRefusal(LogicalSlotRules.SLOT_LOSS_RULE, decision, error.reason()), token);
+          operation,
+          toRefusal(SwitchoverChecks.LOGICAL_SLOT_LOSS.id(), decision, error.reason()),
+          token);
       return;
     }
     SwitchoverEnvironment environment =

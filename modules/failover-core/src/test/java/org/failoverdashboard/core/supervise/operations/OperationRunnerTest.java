@@ -16,6 +16,7 @@ import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
 import org.failoverdashboard.core.supervise.PreflightChecks;
@@ -94,7 +95,11 @@ class OperationRunnerTest {
   void refusesASwitchoverThatFailsReadiness() throws InterruptedException {
     fixture.servers.downNodes.clear();
     Finding finding =
-        new Finding("a-check", Severity.FORBIDS_SWITCHOVER, "alpha", "It fails.", "Fix it.", null);
+        new Finding(
+            ReadinessTable.find("subscription").orElseThrow(),
+            Severity.FORBIDS_SWITCHOVER,
+            "alpha",
+            "It fails.");
     PreflightChecks preflightChecks =
         new PreflightChecks() {
           @Override

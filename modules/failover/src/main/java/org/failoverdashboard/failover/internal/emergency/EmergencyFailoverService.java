@@ -19,6 +19,7 @@ import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
@@ -26,7 +27,6 @@ import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.EmergencyRequest;
 import org.failoverdashboard.core.api.EmergencyResponse;
 import org.failoverdashboard.core.api.EmergencyResponse.Outcome;
-import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.PromotionCandidate;
@@ -62,10 +62,6 @@ public record EmergencyFailoverService(
     PeerViews peers) {
   /** Longer than the election of a control primary, after which a normal failover follows. */
   private static final Duration MIN_OUTAGE = Duration.ofSeconds(10);
-
-  /** Any of these findings makes a cluster monitor-only, whichever installation owns it. */
-  private static final Set<String> OTHER_MANAGER_CHECKS =
-      Set.of("watched-only", "managed-elsewhere");
 
   @Inject
   public EmergencyFailoverService {}
@@ -245,9 +241,7 @@ public record EmergencyFailoverService(
       readiness.invalidate(cluster);
       if (checks.monitorOnly()
           && !managers.manages(cluster)
-          && checks.findings().stream()
-              .map(Finding::check)
-              .noneMatch(OTHER_MANAGER_CHECKS::contains)) {
+          && !checks.has(Trait.PREVENTS_OWNERSHIP)) {
         risks.put(
             EmergencyRules.OWNER_UNKNOWN,
             "this instance started without the control database, so it cannot check that its installation manages this cluster");

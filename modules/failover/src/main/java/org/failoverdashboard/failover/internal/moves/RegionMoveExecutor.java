@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.core.domain.SwitchoverTargets;
+import org.failoverdashboard.core.readiness.RejoinChecks;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
@@ -186,8 +187,7 @@ public record RegionMoveExecutor(
     ClusterId cluster = row.home().cluster();
     return row.member().state() == State.MOVED
         && row.lately()
-        && preflightChecks.cached(cluster).findings().stream()
-            .noneMatch(finding -> finding.check().equals("no-rejoin-command"))
+        && !preflightChecks.cached(cluster).has(RejoinChecks.NO_REJOIN_COMMAND)
         && monitoring
             .cluster(cluster)
             .filter(observed -> observed.diagnosis().kind() != Diagnosis.Kind.HEALTHY)

@@ -14,6 +14,7 @@ import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.Condition.Input;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -90,7 +91,7 @@ final class AlterSystemCheck {
     List<Fact> found = lastAttempt == null ? List.of() : lastAttempt.found();
     Failures failed = failures.get(node.id());
     return found.isEmpty() && failed != null && failed.count() >= REPORTED_FAILURES
-        ? List.of(Fact.failedQuery("alter-system-fails", failed.reason()))
+        ? List.of(Fact.failedQuery(Input.ALTER_SYSTEM_TEST, failed.reason()))
         : found;
   }
 

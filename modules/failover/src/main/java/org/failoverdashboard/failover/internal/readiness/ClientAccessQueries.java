@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.core.api.Condition.Input;
 import org.failoverdashboard.core.api.Dependent;
 import org.failoverdashboard.core.api.Dependent.DependentKind;
 import org.failoverdashboard.core.api.Dependent.Transport;
@@ -19,8 +20,6 @@ import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 final class ClientAccessQueries {
 
   private static final int MAX_CLIENTS = 2_000;
-  private static final String SESSION_CHECKS =
-      "clients-refused, standby-refused, application-locked-out, consumer-lost";
 
   /**
    * Omits base backups, table synchronization, failover managers, and the role for pg_rewind, whose
@@ -87,9 +86,7 @@ final class ClientAccessQueries {
         entries = readEntries(connection);
       }
     } catch (SQLException failure) {
-      facts.add(
-          ReadinessQueries.unverified(
-              connection, ReadinessQueries.HBA_CHECKS, ENTRIES_SQL, failure));
+      facts.add(ReadinessQueries.unverified(connection, Input.HBA_RULES, ENTRIES_SQL, failure));
     }
     try {
       List<ClientSessions> sessions = readSessions(connection);
@@ -97,12 +94,12 @@ final class ClientAccessQueries {
       if (truncated) {
         facts.add(
             ServerInspection.Fact.unverified(
-                SESSION_CHECKS, "only the first " + MAX_CLIENTS + " clients are checked", ""));
+                Input.CLIENTS, "only the first " + MAX_CLIENTS + " clients are checked", ""));
       }
       return new ClientAccess(
           sessions, !truncated && ReadinessQueries.isGranted(privileges, "watch"), entries);
     } catch (SQLException failure) {
-      facts.add(ReadinessQueries.unverified(connection, SESSION_CHECKS, SESSIONS_SQL, failure));
+      facts.add(ReadinessQueries.unverified(connection, Input.CLIENTS, SESSIONS_SQL, failure));
       return new ClientAccess(List.of(), false, entries);
     }
   }

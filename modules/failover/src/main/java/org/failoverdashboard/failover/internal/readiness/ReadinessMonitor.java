@@ -35,6 +35,7 @@ import org.failoverdashboard.core.api.Ownership;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.SettingComparison;
 import org.failoverdashboard.core.archive.ArchiveGap;
+import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.core.readiness.FindingResolutions;
@@ -255,11 +256,6 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     return known.values().stream().map(Known::readiness).toList();
   }
 
-  @Override
-  public List<String> checks() {
-    return ReadinessTable.ids();
-  }
-
   /** Starts the checks of the next batch and of new or changed clusters, without waiting. */
   public void checkDueClusters() {
     List<ClusterObserved> clusters =
@@ -477,8 +473,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   /** Returns the replay backlogs that the last check reported as findings. */
   public List<ReplayBacklog> reportedBacklogs(Cluster cluster) {
     List<ReplayBacklog> backlogs = checkedBacklogs.getOrDefault(cluster.id(), List.of());
-    return cached(cluster.id()).findings().stream()
-        .filter(it -> it.check().equals(ReplayChecks.BACKLOG_ID))
+    return cached(cluster.id())
+        .findingsOf(ReplayChecks.BACKLOG)
         .flatMap(it -> Optional.ofNullable(it.node()).flatMap(cluster::node).stream())
         .flatMap(node -> backlogs.stream().filter(it -> it.node().equals(node.id())))
         .toList();
@@ -623,7 +619,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
             !node.id().equals(cluster.primary())
                 && last.standbyBlocker(node, Finding.Severity::forbidsFailover).isPresent();
     if (last.monitorOnly() || cluster.nodes().stream().noneMatch(isBlockedStandby)) {
-      return last.afterPrimaryFailure();
+      return ReadinessRules.afterPrimaryFailure(last);
     }
     List<ServerInspection> previousInspections = lastInspections(cluster.id());
     Function<Node, ServerInspection> inspection =
@@ -633,12 +629,12 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
                 .findFirst()
                 .orElseGet(() -> inspector.inspect(node, observed));
     OwnershipResolver currentOwnership = ownership(cluster, inspection, UnaryOperator.identity());
-    return ReadinessTable.of(
+    return ReadinessRules.afterPrimaryFailure(
+        ReadinessTable.of(
             snapshotProvider.apply(observed),
             deploymentFacts.get().withHosts(hostFacts(observed)),
             currentOwnership,
-            time.now())
-        .afterPrimaryFailure();
+            time.now()));
   }
 
   /** A newly configured Patroni takes effect before the next check. */

@@ -14,6 +14,7 @@ import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.common.postgres.MutedReload;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.core.api.Condition.Input;
 import org.failoverdashboard.core.archive.ArchiverState;
 import org.failoverdashboard.core.dependents.ClientAccess;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
@@ -42,38 +43,32 @@ final class ReadinessQueries {
   private static final Map<Kind, String> QUERIES_BY_KIND = new EnumMap<>(Kind.class);
 
   /**
-   * The kinds that no operation depends on, with their checks. Without any other kind, a check
+   * The kinds that no operation depends on, with their inputs. Without any other kind, a check
    * could allow an unsafe operation, so the server counts as not inspected.
    */
-  private static final Map<Kind, String> OPTIONAL_KINDS =
+  private static final Map<Kind, Input> OPTIONAL_KINDS =
       new EnumMap<>(
           Map.of(
               Kind.LOCALES,
-              "other-locales",
+              Input.COLLATIONS,
               Kind.ARCHIVE_FAILURE,
-              "archiving-fails",
+              Input.ARCHIVER,
               Kind.PGPOOL,
-              "pgpool"));
+              Input.PGPOOL));
 
-  static final String HBA_CHECKS =
-      "hba-invalid, clients-refused, application-locked-out, consumer-refused, standby-refused, not-followed, not-followed-synchronous";
-  private static final String SETTING_CHECKS = "settings-differ, less-kept-after";
-  private static final String FILE_CHECKS =
-      "settings-unreadable, alter-system-fails, wal-retention-low";
-
-  /** The checks that are skipped or incomplete without a privilege. */
-  private static final Map<String, String> CHECKS_BY_PRIVILEGE =
+  /** The inputs that are missing or incomplete without a privilege. */
+  private static final Map<String, Input> INPUTS_BY_PRIVILEGE =
       Map.of(
           "watch",
-          "wal-gone, archiving-stalled",
+          Input.WAL_FILES,
           "read-settings",
-          SETTING_CHECKS + ", upstream-unreadable, password-logged",
+          Input.RESTRICTED_SETTINGS,
           PrivilegeQueries.READ_SETTINGS_FILES,
-          FILE_CHECKS + ", settings-differ",
+          Input.SETTING_FILES,
           PrivilegeQueries.READ_ACCESS_RULES,
-          HBA_CHECKS,
+          Input.HBA_RULES,
           PrivilegeQueries.SET_SLOT_NAME,
-          "alter-system-fails");
+          Input.ALTER_SYSTEM_TEST);
 
   private static final String RECOVERY_PROGRAMS_SQL =
       """
@@ -88,11 +83,11 @@ final class ReadinessQueries {
     QUERIES_BY_KIND.put(
         Kind.UNVERIFIED,
         """
-        select '{checks}',
+        select '{input}',
           'the role cannot see the sessions of other users', format('GRANT pg_read_all_stats TO %I', current_user)
         where not pg_has_role('pg_read_all_stats', 'usage')
         """
-            .replace("{checks}", ServerInspection.SESSION_CHECKS));
+            .replace("{input}", Input.SESSIONS.name()));
     QUERIES_BY_KIND.put(
         Kind.RECOVERY_PROGRAM,
         """
@@ -353,7 +348,7 @@ final class ReadinessQueries {
   private static final String MISSING_PROGRAM_SQL =
       """
       select 'MISSING_PROGRAM', name, program, '' from (%s) programs
-      where (pg_stat_file(program, true)).size is null
+      where name = '{setting}' and (pg_stat_file(program, true)).size is null
       """
           .formatted(RECOVERY_PROGRAMS_SQL);
 
@@ -380,7 +375,7 @@ final class ReadinessQueries {
           new ServerInspection.Refusal(
               MissingGrants.INSUFFICIENT_PRIVILEGE, Sql.errorSummary(failure)),
           List.of(),
-          List.of(unverified(connection, ServerInspection.ALL_CHECKS, REQUIRED_SQL, failure)));
+          List.of(unverified(connection, Input.SERVER, REQUIRED_SQL, failure)));
     }
   }
 
@@ -389,12 +384,12 @@ final class ReadinessQueries {
     checkUpstream(connection, facts);
     List<NodePrivilege> privileges = PrivilegeQueries.query(connection);
     for (NodePrivilege privilege : privileges) {
-      String checks = CHECKS_BY_PRIVILEGE.get(privilege.right());
-      // The check alter-system-off reports a privilege that no statement can grant.
-      if (checks != null
+      Input input = INPUTS_BY_PRIVILEGE.get(privilege.right());
+      // Another check reports a privilege that no statement can grant.
+      if (input != null
           && !privilege.given()
           && !privilege.grant().startsWith("allow_alter_system")) {
-        facts.add(Fact.unverified(checks, "the role lacks a privilege", privilege.grant()));
+        facts.add(Fact.unverified(input, "the role lacks a privilege", privilege.grant()));
       }
     }
     if (isGranted(privileges, PrivilegeQueries.READ_SETTINGS_FILES)) {
@@ -402,13 +397,10 @@ final class ReadinessQueries {
     }
     if (isGranted(privileges, "watch")) {
       collectOptional(
-          connection,
-          "wal-gone, archiving-stalled",
-          OLDEST_WAL_SQL + " union all " + ARCHIVE_DELAY_SQL,
-          facts);
+          connection, Input.WAL_FILES, OLDEST_WAL_SQL + " union all " + ARCHIVE_DELAY_SQL, facts);
     }
     if (isGranted(privileges, PrivilegeQueries.READ_ACCESS_RULES)) {
-      collectOptional(connection, HBA_CHECKS, ACCESS_RULES_SQL, facts);
+      collectOptional(connection, Input.HBA_RULES, ACCESS_RULES_SQL, facts);
     }
     checkRecoveryPrograms(connection, facts);
     ClientAccess access = ClientAccessQueries.read(connection, privileges, facts);
@@ -416,7 +408,7 @@ final class ReadinessQueries {
     try {
       configuration = ConfigurationQuery.read(connection, privileges, facts);
     } catch (SQLException failure) {
-      facts.add(unverified(connection, SETTING_CHECKS, "", failure));
+      facts.add(unverified(connection, Input.ALL_SETTINGS, "", failure));
     }
     // Since version 19, a logical slot raises the effective level above wal_level = replica.
     boolean logicalDecoding =
@@ -445,7 +437,7 @@ final class ReadinessQueries {
         throw failure;
       }
       collectFacts(connection, REQUIRED_SQL, facts);
-      for (Map.Entry<Kind, String> optional : OPTIONAL_KINDS.entrySet()) {
+      for (Map.Entry<Kind, Input> optional : OPTIONAL_KINDS.entrySet()) {
         collectOptional(connection, optional.getValue(), combine(optional.getKey()::equals), facts);
       }
     }
@@ -455,51 +447,42 @@ final class ReadinessQueries {
   private static void checkRecoveryPrograms(Connection connection, List<Fact> facts)
       throws SQLException {
     List<Fact> programs = facts.stream().filter(it -> it.kind() == Kind.RECOVERY_PROGRAM).toList();
-    if (programs.isEmpty()) {
-      return;
-    }
-    String checks =
-        programs.stream()
-            .map(it ->
-                it.name().equals("restore_command")
-                    ? "restore-command-missing"
-                    : "end-command-missing")
-            .collect(Collectors.joining(", "));
-    String grants = programs.getFirst().value();
-    if (grants.isEmpty()) {
-      collectOptional(connection, checks, MISSING_PROGRAM_SQL, facts);
-    } else {
-      facts.add(
-          Fact.unverified(
-              checks,
-              "testing the program's path needs access to all of the server's files",
-              grants));
+    for (Fact program : programs) {
+      Input input =
+          program.name().equals("restore_command") ? Input.RESTORE_PROGRAM : Input.END_PROGRAM;
+      if (program.value().isEmpty()) {
+        collectOptional(
+            connection, input, MISSING_PROGRAM_SQL.replace("{setting}", program.name()), facts);
+      } else {
+        facts.add(
+            Fact.unverified(
+                input,
+                "testing the program's path needs access to all of the server's files",
+                program.value()));
+      }
     }
   }
 
-  /** Adds the query's facts, or the reason why these checks could not run. */
+  /** Adds the query's facts, or the reason why the input could not be read. */
   private static void collectOptional(
-      Connection connection, String checks, String sql, List<Fact> facts) throws SQLException {
+      Connection connection, Input input, String sql, List<Fact> facts) throws SQLException {
     try {
       collectFacts(connection, sql, facts);
     } catch (SQLException failure) {
-      facts.add(unverified(connection, checks, sql, failure));
+      facts.add(unverified(connection, input, sql, failure));
     }
   }
 
-  /**
-   * Explains why the checks that need this query could not run. Rethrows the loss of the
-   * connection.
-   */
-  static Fact unverified(Connection connection, String checks, String sql, SQLException failure)
+  /** Explains why the input could not be read. Rethrows the loss of the connection. */
+  static Fact unverified(Connection connection, Input input, String sql, SQLException failure)
       throws SQLException {
     if (AlterSystemCheck.isInterrupted(failure)) {
       throw failure;
     }
     String error = Sql.errorSummary(failure);
     return MissingGrants.INSUFFICIENT_PRIVILEGE.equals(failure.getSQLState())
-        ? Fact.unverified(checks, error, MissingGrants.find(connection, sql, failure))
-        : Fact.failedQuery(checks, error);
+        ? Fact.unverified(input, error, MissingGrants.find(connection, sql, failure))
+        : Fact.failedQuery(input, error);
   }
 
   static boolean isGranted(List<NodePrivilege> privileges, String right) {

@@ -17,6 +17,7 @@ import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.readiness.Safeguard;
+import org.failoverdashboard.core.readiness.SafeguardChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.SafeguardService;
@@ -128,16 +129,12 @@ public final class SafeguardStore implements SafeguardService {
             actor,
             ReasonValidator.required(reason),
             Map.of());
-    boolean reported =
-        readiness.cached(cluster.id()).findings().stream()
-            .anyMatch(it -> it.check().equals("archiving-stopped"));
-    if (!reported
+    if (!readiness.cached(cluster.id()).has(SafeguardChecks.ARCHIVING_STOPPED)
         || !audited.change(event, DELETE_SQL, Safeguard.ARCHIVING.name(), cluster.id().value())) {
       throw new InventoryConflictException(
           "",
-          "Cluster "
-              + cluster.name()
-              + " has no finding archiving-stopped, so there is nothing to accept.");
+          "Cluster %s has no finding %s, so there is nothing to accept."
+              .formatted(cluster.name(), SafeguardChecks.ARCHIVING_STOPPED.id()));
     }
     try {
       refresh();

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.MutedReload;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.Condition.Input;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -238,9 +239,7 @@ final class ServerInspector {
           Optional.empty(),
           List.of(
               Fact.unverified(
-                  "certificate-ends, certificate-expired",
-                  "the TLS handshake failed: " + failure.getMessage(),
-                  "")),
+                  Input.CERTIFICATE, "the TLS handshake failed: " + failure.getMessage(), "")),
           now);
     }
   }

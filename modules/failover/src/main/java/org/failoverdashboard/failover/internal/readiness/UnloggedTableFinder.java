@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.core.domain.SwitchoverRules;
+import org.failoverdashboard.core.api.Condition.Input;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
@@ -27,7 +27,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * switchover.
  */
 final class UnloggedTableFinder {
-  private static final String CHECK = SwitchoverRules.UNLOGGED_RULE;
+
   private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(10);
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
@@ -77,7 +77,7 @@ final class UnloggedTableFinder {
   /** Returns whether the fact comes from a scan. */
   static boolean isResult(Fact fact) {
     return fact.kind() == Kind.UNLOGGED
-        || (fact.kind() == Kind.UNVERIFIED && fact.name().equals(CHECK));
+        || (fact.kind() == Kind.UNVERIFIED && fact.input() == Input.UNLOGGED_TABLES);
   }
 
   /**
@@ -138,7 +138,7 @@ final class UnloggedTableFinder {
                       primary, QUERY_TIMEOUT, UnloggedTableFinder::listDatabases),
               stop);
     } catch (SQLException failure) {
-      return List.of(Fact.unverified(CHECK, Sql.errorSummary(failure), ""));
+      return List.of(Fact.unverified(Input.UNLOGGED_TABLES, Sql.errorSummary(failure), ""));
     }
     List<Fact> facts = new ArrayList<>();
     List<Fact> failures = new ArrayList<>();
@@ -148,7 +148,10 @@ final class UnloggedTableFinder {
           i < MAX_DATABASES && !stop.getAsBoolean()
               ? inspect(database, primary, stop)
               : Optional.of(
-                  Fact.unverified(CHECK, "the scan ended at its limit of time or databases", ""));
+                  Fact.unverified(
+                      Input.UNLOGGED_TABLES,
+                      "the scan ended at its limit of time or databases",
+                      ""));
       if (result.filter(it -> it.kind() == Kind.UNVERIFIED).isEmpty()) {
         result.ifPresent(facts::add);
       } else if (database.hasData()) {
@@ -159,7 +162,9 @@ final class UnloggedTableFinder {
     }
     failures.stream().distinct().limit(MAX_REPORTED_FAILURES).forEach(facts::add);
     if (failures.size() > MAX_REPORTED_FAILURES) {
-      facts.add(Fact.unverified(CHECK, failures.size() + " databases failed in total", ""));
+      facts.add(
+          Fact.unverified(
+              Input.UNLOGGED_TABLES, failures.size() + " databases failed in total", ""));
     }
     return List.copyOf(facts);
   }
@@ -179,7 +184,9 @@ final class UnloggedTableFinder {
     if (!database.missingGrant().isEmpty()) {
       return Optional.of(
           Fact.unverified(
-              CHECK, "the role may not connect to every database", database.missingGrant()));
+              Input.UNLOGGED_TABLES,
+              "the role may not connect to every database",
+              database.missingGrant()));
     }
     List<String> tables;
     try {
@@ -195,7 +202,9 @@ final class UnloggedTableFinder {
     } catch (SQLException failure) {
       return Optional.of(
           Fact.unverified(
-              CHECK, "database " + database.name() + ": " + Sql.errorSummary(failure), ""));
+              Input.UNLOGGED_TABLES,
+              "database " + database.name() + ": " + Sql.errorSummary(failure),
+              ""));
     }
     String names =
         String.join(", ", tables.stream().limit(MAX_NAMED_TABLES).toList())

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.SlotHandover;
+import org.failoverdashboard.core.readiness.SwitchoverChecks;
 import org.failoverdashboard.core.slots.LogicalSlot;
 import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.core.slots.LogicalSlotState;
@@ -153,7 +154,10 @@ final class JdbcSlotHandover implements SlotHandover {
       throw new NodeOperationException(
           false,
           "%s would lose these logical slots in a switchover: %s; try again later, or override %s"
-              .formatted(target.name(), String.join(", ", slots), LogicalSlotRules.SLOT_LOSS_RULE));
+              .formatted(
+                  target.name(),
+                  String.join(", ", slots),
+                  SwitchoverChecks.LOGICAL_SLOT_LOSS.id()));
     }
   }
 

@@ -17,6 +17,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.SlotHandover;
+import org.failoverdashboard.core.readiness.SwitchoverChecks;
 import org.failoverdashboard.core.slots.LogicalSlot;
 import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.core.slots.LogicalSlotState;
@@ -158,7 +159,7 @@ public final class LogicalSlotReconciler
         && (lastReadiness.askedNanos() - worker.notStandbyNanos < READINESS_CHECK_DURATION.toNanos()
             || lastReadiness.findings().stream()
                 .anyMatch(finding ->
-                    finding.check().equals(LogicalSlotRules.SLOT_LOSS_RULE)
+                    finding.is(SwitchoverChecks.LOGICAL_SLOT_LOSS)
                         && node.name().equals(finding.node())));
   }
 

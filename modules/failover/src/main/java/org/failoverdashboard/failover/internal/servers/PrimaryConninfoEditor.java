@@ -389,7 +389,7 @@ record PrimaryConninfoEditor(NodeSql sql, WalReceiverControl walReceiverControl,
 
   /**
    * Sets an upstream that contains a password, and returns whether it did. A missing privilege must
-   * not stop a failover; the check password-logged reports it beforehand.
+   * not stop a failover; a readiness check reports it beforehand.
    */
   private static boolean setUnlogged(Connection connection, String upstream) throws SQLException {
     return ConnectionString.mayHavePassword(upstream)

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.core.api.Condition.Input;
 import org.failoverdashboard.core.dependents.HbaEntry;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
@@ -267,7 +268,7 @@ final class ReadinessQueriesIT {
         .containsExactly(
             baskets,
             Fact.unverified(
-                "unlogged-tables",
+                Input.UNLOGGED_TABLES,
                 "the role may not connect to every database",
                 "GRANT CONNECT ON DATABASE closed TO watcher"));
   }

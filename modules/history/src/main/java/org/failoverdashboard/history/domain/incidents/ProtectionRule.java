@@ -2,7 +2,7 @@ package org.failoverdashboard.history.domain.incidents;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -13,14 +13,6 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 
 /** Decides when a cluster is as protected as its configuration allows after a change of primary. */
 public final class ProtectionRule {
-  /** With all standbys streaming, these findings result from the policy or the number of nodes. */
-  private static final Set<String> INTENTIONAL_BLOCKERS =
-      Set.of(
-          "automatic-failover-off",
-          "loss-not-allowed",
-          "refused-by-rule",
-          "no-standby",
-          "commits-would-wait");
 
   private ProtectionRule() {}
 
@@ -69,7 +61,6 @@ public final class ProtectionRule {
 
   private static boolean hasFault(Readiness readiness) {
     return !readiness.monitorOnly()
-        && readiness.blockers().stream()
-            .anyMatch(finding -> !INTENTIONAL_BLOCKERS.contains(finding.check()));
+        && readiness.blockers().stream().anyMatch(finding -> !finding.has(Trait.INTENTIONAL));
   }
 }

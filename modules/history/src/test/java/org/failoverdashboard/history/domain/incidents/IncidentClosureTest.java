@@ -15,6 +15,7 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -196,7 +197,12 @@ class IncidentClosureTest {
         "new",
         false,
         Stream.of(blockers)
-            .map(check -> new Finding(check, Finding.Severity.FORBIDS_FAILOVER, null, "", "", null))
+            .map(check ->
+                new Finding(
+                    ReadinessTable.find(check).orElseThrow(),
+                    Finding.Severity.FORBIDS_FAILOVER,
+                    null,
+                    ""))
             .toList());
   }
 

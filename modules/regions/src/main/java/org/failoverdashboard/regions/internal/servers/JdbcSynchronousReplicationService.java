@@ -130,7 +130,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
             } else if (!MutedReload.setPrimaryConninfo(server, renamed.format())) {
               throw new InventoryConflictException(
                   "",
-                  "Changing the application name of %s would write its replication password to the server log. Fix the readiness finding password-logged, and try again."
+                  "Changing the application name of %s would write its replication password to the server log. Fix the readiness finding about that password, and try again."
                       .formatted(standby));
             }
             return standby;
