@@ -38,8 +38,9 @@ public record AffectedCluster(
     }
   }
 
-  /** What the failovers of open incidents did to acknowledged commits. */
+  /** What the failover that the alert is about did to acknowledged commits. */
   public enum LossState {
+    /** There is none, or its loss was reviewed. */
     NO_FAILOVER,
     EXCLUDED,
     POSSIBLE

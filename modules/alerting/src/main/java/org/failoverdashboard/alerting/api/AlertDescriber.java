@@ -1,7 +1,6 @@
 package org.failoverdashboard.alerting.api;
 
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -10,8 +9,6 @@ import org.failoverdashboard.alerting.api.AffectedCluster.WriteState;
 
 /** States an alert's latest fact, whether writes work, and whether data was lost. */
 public final class AlertDescriber {
-  /** Their summaries state the loss. */
-  private static final Set<String> LOSS_KINDS = Set.of("failover", "loss-unreviewed");
 
   private static final int MAX_LISTED_NAMES = 12;
 
@@ -33,9 +30,9 @@ public final class AlertDescriber {
       return describeShared(fact, alert.clusters());
     }
     AffectedCluster cluster = alert.clusters().getFirst();
+    // Only an alert about a failover has a loss, and its summary states it.
     String loss =
-        cluster.loss() == LossState.POSSIBLE
-                && !(alert.isCurrent() && LOSS_KINDS.contains(alert.kind()))
+        cluster.loss() == LossState.POSSIBLE && !alert.isCurrent()
             ? (cluster.lossUnverified() ? "Data loss is not yet ruled out" : "Data may be lost")
             : "";
     // A phone shows only the start of a headline, so an outage comes first.

@@ -72,8 +72,7 @@ public final class AlertEvaluator {
     Map<String, Found> matchesByKey = new LinkedHashMap<>();
     for (AlertRule rule : rules) {
       rule.matches(facts)
-          .map(match ->
-              new Found(rule, match.remedy() == null ? match.advising(rule.remedy()) : match))
+          .map(match -> new Found(rule, recovery.withRemedy(rule, match)))
           .forEach(it -> matchesByKey.putIfAbsent(it.key(), it));
     }
     if (!warmedUp) {

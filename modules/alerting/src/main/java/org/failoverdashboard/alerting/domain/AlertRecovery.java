@@ -7,9 +7,12 @@ import static org.failoverdashboard.alerting.domain.RecoveryVerdict.unconfirmed;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -30,14 +33,29 @@ final class AlertRecovery {
     facts.clusters().forEach(it -> clustersByName.put(it.view().name(), it));
   }
 
-  /** Returns the alert with the current state of its clusters. */
+  /** Returns the match with the remedy that fits the current state of its cluster. */
+  AlertMatch withRemedy(AlertRule rule, AlertMatch match) {
+    return match.remedy() == null
+        ? match.advising(rule.remedy(clustersByName.get(match.cluster())))
+        : match;
+  }
+
+  /** Returns the alert with the current state of its clusters and of its incident. */
   Alert refresh(Alert alert) {
-    return alert.withClusters(
+    List<AffectedCluster> clusters =
         alert.clusters().stream()
             .flatMap(affected ->
                 Stream.ofNullable(clustersByName.get(affected.name()))
-                    .map(it -> ClusterImpact.of(it, affected.nodes())))
-            .toList());
+                    .map(it -> ClusterImpact.refresh(it, affected, alert)))
+            .toList();
+    // The former primary's WAL can correct the loss that the summary states.
+    String summary =
+        Optional.ofNullable(clustersByName.get(alert.cluster()))
+            .filter(_ -> AlertRules.of(alert).equals(IncidentAlerts.FAILOVER))
+            .flatMap(it -> it.incidentOf(alert))
+            .map(IncidentAlerts::failoverSummary)
+            .orElse(alert.summary());
+    return alert.withState(summary, clusters, alert.incident(), alert.outcome());
   }
 
   RecoveryVerdict assess(Alert alert) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
+import org.failoverdashboard.core.api.OperationBlocker.SuggestedAction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,7 @@ public final class AlertRule {
   private String when = "";
   private String until = "";
   private String remedy = "";
-
+  private @Nullable Advice advice;
   private Set<Trait> traits = Set.of();
   private int rank = Integer.MAX_VALUE;
 
@@ -104,6 +105,12 @@ public final class AlertRule {
     return this;
   }
 
+  /** Adds a sentence to the remedy while the cluster would accept this operation. */
+  AlertRule advises(SuggestedAction operation, String sentence) {
+    advice = new Advice(operation, sentence);
+    return this;
+  }
+
   /** Sets what happens once the condition is no longer observed. */
   AlertRule ends(BiFunction<AlertRecovery, Alert, RecoveryVerdict> verdict) {
     recovery = verdict;
@@ -162,8 +169,13 @@ public final class AlertRule {
     return until;
   }
 
+  /** Returns the remedy for a cluster that accepts every operation. */
   public String remedy() {
-    return remedy;
+    return remedy(null);
+  }
+
+  String remedy(@Nullable ClusterAlertFacts cluster) {
+    return advice == null ? remedy : (remedy + " " + advice.given(cluster)).strip();
   }
 
   public boolean has(Trait trait) {

@@ -5,13 +5,14 @@ import static org.failoverdashboard.monitoring.api.views.NodeState.MAINTENANCE;
 import static org.failoverdashboard.monitoring.api.views.NodeState.STREAMING;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.failoverdashboard.alerting.api.AffectedCluster;
+import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param commit the 75th percentile of the recent commit latency; null if unknown
  * @param unfinished incidents of any age that await protection or a loss review, newest first
  * @param fencingOnTime whether a returned primary that cannot commit is about to be fenced
- * @param clearedIncidents the IDs of those whose loss was ruled out by the former primary's WAL
+ * @param incidentsById the incidents of any age that an alert can refer to
+ * @param promotable false if the cluster has no writes and no standby that a failover would accept
  */
 public record ClusterAlertFacts(
     ClusterView view,
@@ -44,7 +46,8 @@ public record ClusterAlertFacts(
     List<Incident> unfinished,
     boolean fencingOnTime,
     List<TrackedDependent> dependents,
-    Set<UUID> clearedIncidents) {
+    Map<UUID, Incident> incidentsById,
+    boolean promotable) {
 
   public ClusterAlertFacts {
     incidents = List.copyOf(incidents);
@@ -62,6 +65,10 @@ public record ClusterAlertFacts(
   /** May return an incident twice. */
   Stream<Incident> allIncidents() {
     return Stream.concat(incidents.stream(), unfinished.stream());
+  }
+
+  Optional<Incident> incidentOf(Alert alert) {
+    return Optional.ofNullable(alert.incident()).map(incidentsById::get);
   }
 
   boolean isMonitorOnly() {
@@ -105,7 +112,15 @@ public record ClusterAlertFacts(
 
   private AlertMatch createMatch(@Nullable String region, List<String> nodes, String summary) {
     return new AlertMatch(view.name(), view.name(), region, view.tags(), summary)
-        .affecting(List.of(ClusterImpact.of(this, nodes)));
+        .affecting(List.of(ClusterImpact.of(this, nodes, Optional.empty())));
+  }
+
+  /** Creates a match about the incident's former primary. */
+  AlertMatch createMatchFor(Incident incident, String summary, @Nullable Instant since) {
+    List<String> nodes = Stream.ofNullable(incident.oldPrimary()).toList();
+    return createMatchForNodes(nodes, summary)
+        .affecting(List.of(ClusterImpact.of(this, nodes, Optional.of(incident))))
+        .inIncident(incident.id(), since);
   }
 
   AlertMatch createMatchForNode(@Nullable String node, String summary) {
@@ -120,10 +135,8 @@ public record ClusterAlertFacts(
         summary);
   }
 
-  /** Describes this cluster for an alert about some of its nodes. */
-  AffectedCluster affectedAt(Predicate<NodeView> filter) {
-    return ClusterImpact.of(
-        this, view.nodes().stream().filter(filter).map(NodeView::name).toList());
+  List<String> nodeNames(Predicate<NodeView> filter) {
+    return view.nodes().stream().filter(filter).map(NodeView::name).toList();
   }
 
   Optional<AlertMatch> diagnosisIf(boolean matches) {

@@ -1,11 +1,14 @@
 package org.failoverdashboard.alerting.domain;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.AffectedCluster.LossState;
 import org.failoverdashboard.alerting.api.AffectedCluster.WriteState;
+import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -18,15 +21,51 @@ final class ClusterImpact {
 
   private ClusterImpact() {}
 
-  static AffectedCluster of(ClusterAlertFacts cluster, List<String> nodes) {
-    LossState loss = loss(cluster);
+  /**
+   * @param own the incident that the alert is about. No other incident's loss is stated.
+   */
+  static AffectedCluster of(ClusterAlertFacts cluster, List<String> nodes, Optional<Incident> own) {
+    Optional<Incident> failover = own.filter(ClusterImpact::isPromotion);
+    LossState loss = failover.map(it -> loss(cluster, it)).orElse(LossState.NO_FAILOVER);
     boolean unverified =
         loss == LossState.POSSIBLE
-            && cluster.unreviewedLosses().isEmpty()
-            && failovers(cluster)
-                .allMatch(it -> it.lossUnverified() || IncidentAlerts.isLossless(it));
+            && failover.filter(it -> it.lossUnverified() && !it.lossUnreviewed()).isPresent();
     return new AffectedCluster(
         cluster.view().name(), cluster.view().tags(), nodes, writes(cluster), loss, unverified);
+  }
+
+  /** The loss of these nodes includes the failover from one that has not responded since. */
+  static AffectedCluster ofLost(ClusterAlertFacts cluster, Predicate<NodeView> lost) {
+    List<String> nodes = cluster.nodeNames(lost);
+    return of(
+        cluster, nodes, latestFailoverFrom(cluster, nodes).filter(it -> !hasReturned(cluster, it)));
+  }
+
+  static AffectedCluster refresh(ClusterAlertFacts cluster, AffectedCluster stored, Alert alert) {
+    return of(
+        cluster,
+        stored.nodes(),
+        alert.cluster() != null || stored.loss() == LossState.NO_FAILOVER
+            ? cluster.incidentOf(alert)
+            : latestFailoverFrom(cluster, stored.nodes()));
+  }
+
+  private static Optional<Incident> latestFailoverFrom(
+      ClusterAlertFacts cluster, List<String> nodes) {
+    return cluster
+        .allIncidents()
+        .filter(
+            it -> isPromotion(it) && nodes.stream().anyMatch(node -> node.equals(it.oldPrimary())))
+        .max(Comparator.comparing(Incident::startedAt));
+  }
+
+  private static boolean hasReturned(ClusterAlertFacts cluster, Incident failover) {
+    return cluster
+        .node(failover.oldPrimary())
+        .map(NodeView::lastAnswerAt)
+        .flatMap(
+            respondedAt -> failover.reached(IncidentPhase.PROMOTED).filter(respondedAt::isAfter))
+        .isPresent();
   }
 
   static WriteState writes(ClusterAlertFacts cluster) {
@@ -91,21 +130,18 @@ final class ClusterImpact {
         .anyMatch(it -> it.has(Trait.MISROUTES_CLIENTS) || it.has(Trait.LOCKS_OUT_CLIENTS));
   }
 
-  private static Stream<Incident> failovers(ClusterAlertFacts cluster) {
-    return cluster
-        .allIncidents()
-        .filter(it -> it.kind() == Incident.Kind.FAILOVER && it.rtoMs() != null);
+  private static boolean isPromotion(Incident incident) {
+    return incident.kind() == Incident.Kind.FAILOVER && incident.rtoMs() != null;
   }
 
-  private static LossState loss(ClusterAlertFacts cluster) {
-    List<Incident> failovers = failovers(cluster).toList();
-    if (!cluster.unreviewedLosses().isEmpty()
-        || !failovers.stream().allMatch(IncidentAlerts::isLossless)) {
+  private static LossState loss(ClusterAlertFacts cluster, Incident failover) {
+    if (failover.lossReview() != null && !failover.lossUnreviewed()) {
+      return LossState.NO_FAILOVER;
+    }
+    if (failover.lossUnreviewed() || !IncidentAlerts.isLossless(failover)) {
       return LossState.POSSIBLE;
     }
-    // An earlier lossless failover says nothing about the current outage.
-    return failovers.isEmpty() || writes(cluster).isInterrupted()
-        ? LossState.NO_FAILOVER
-        : LossState.EXCLUDED;
+    // A lossless failover says nothing about a later outage.
+    return writes(cluster).isInterrupted() ? LossState.NO_FAILOVER : LossState.EXCLUDED;
   }
 }

@@ -6,6 +6,7 @@ import static org.failoverdashboard.alerting.domain.RecoveryVerdict.unconfirmed;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -41,7 +42,10 @@ record ClusterRecovery(Alert alert, ClusterAlertFacts cluster, AlertFacts facts)
 
   RecoveryVerdict followed() {
     boolean cleared =
-        alert.incident() != null && cluster.clearedIncidents().contains(alert.incident());
+        cluster
+            .incidentOf(alert)
+            .filter(it -> Objects.equals(it.lostTransactions(), 0L))
+            .isPresent();
     return streaming(
         Stream.concat(alert.nodes().stream(), standbyNames()),
         "Every standby streams from the new primary"

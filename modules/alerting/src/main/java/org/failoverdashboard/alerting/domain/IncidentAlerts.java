@@ -6,6 +6,7 @@ import static org.failoverdashboard.alerting.domain.AlertRule.critical;
 import static org.failoverdashboard.alerting.domain.AlertRule.warning;
 import static org.failoverdashboard.alerting.domain.RecoveryVerdict.closed;
 import static org.failoverdashboard.alerting.domain.RegionAlerts.REGION_LOST;
+import static org.failoverdashboard.core.api.OperationBlocker.SuggestedAction.FAIL_OVER;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -70,7 +71,9 @@ public final class IncidentAlerts {
               .texts(
                   "a primary has failed and a safety rule blocks the failover",
                   "a standby is promoted or the primary returns",
-                  "Clients cannot write. Check the reason on the cluster page. Restore the primary, or force a failover and accept the possible data loss.")
+                  "Clients cannot write. Check the reason on the cluster page. Restore the primary.")
+              .advises(
+                  FAIL_OVER, "If you cannot, force a failover and accept the possible data loss.")
               .recovers(ClusterRecovery::workingPrimary)
               .traits(Trait.URGENT, Trait.PART_OF_INCIDENT)
               .rank(6),
@@ -170,10 +173,7 @@ public final class IncidentAlerts {
     return cluster.incidents().stream()
         .filter(it -> it.kind() == Incident.Kind.FAILOVER && filter.test(it))
         .findFirst()
-        .map(it ->
-            cluster
-                .createMatchForNode(it.oldPrimary(), summary.apply(it))
-                .inIncident(it.id(), lostAt(it).orElse(null)));
+        .map(it -> cluster.createMatchFor(it, summary.apply(it), lostAt(it).orElse(null)));
   }
 
   private static Optional<AlertMatch> matchApproval(AlertFacts facts, ClusterAlertFacts cluster) {
@@ -284,8 +284,7 @@ public final class IncidentAlerts {
             .map(amount -> " lost " + amount + " that may have been acknowledged")
             .orElse(" may have lost acknowledged commits");
     return Optional.of(
-        cluster
-            .createMatchForNode(latestLoss.oldPrimary(), cause + effect + ". Review the loss")
-            .inIncident(latestLoss.id(), latestLoss.startedAt()));
+        cluster.createMatchFor(
+            latestLoss, cause + effect + ". Review the loss", latestLoss.startedAt()));
   }
 }

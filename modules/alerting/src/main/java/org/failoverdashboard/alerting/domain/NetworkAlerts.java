@@ -2,10 +2,12 @@ package org.failoverdashboard.alerting.domain;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.core.api.OperationBlocker.SuggestedAction;
 import org.failoverdashboard.failover.api.RecordedDegradation;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.links.FaultScope;
@@ -25,10 +27,11 @@ final class NetworkAlerts {
 
   static final AlertRule NODE_DEGRADED =
       rule(
-          "node-degraded",
-          "probes of one node are slow or fail for about 30 s, while its region is healthy",
-          "Check the load and the network interface of the node's host. If it is the primary, consider a switchover.",
-          FaultScope.NODE);
+              "node-degraded",
+              "probes of one node are slow or fail for about 30 s, while its region is healthy",
+              "Check the load and the network interface of the node's host.",
+              FaultScope.NODE)
+          .advises(SuggestedAction.SWITCH_OVER, "If it is the primary, consider a switchover.");
 
   static final List<AlertRule> RULES =
       List.of(
@@ -87,7 +90,10 @@ final class NetworkAlerts {
         (isNode && !clusters.isEmpty()
                 ? clusters.getFirst().createMatch(region, summary)
                 : AlertMatch.withoutCluster(location.label(), region, summary))
-            .affecting(clusters.stream().map(it -> it.affectedAt(isAffected)).toList());
+            .affecting(
+                clusters.stream()
+                    .map(it -> ClusterImpact.of(it, it.nodeNames(isAffected), Optional.empty()))
+                    .toList());
     return location.scope().opensIncident() ? match.inIncident(recorded.id(), null) : match;
   }
 }

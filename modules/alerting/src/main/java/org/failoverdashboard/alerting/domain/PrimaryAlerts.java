@@ -9,6 +9,8 @@ import static org.failoverdashboard.alerting.domain.NetworkAlerts.NODE_DEGRADED;
 import static org.failoverdashboard.alerting.domain.NetworkAlerts.REGION_DEGRADED;
 import static org.failoverdashboard.alerting.domain.RecoveryVerdict.closed;
 import static org.failoverdashboard.alerting.domain.RecoveryVerdict.recovered;
+import static org.failoverdashboard.core.api.OperationBlocker.SuggestedAction.FAIL_OVER;
+import static org.failoverdashboard.core.api.OperationBlocker.SuggestedAction.NAME_PRIMARY;
 
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +59,8 @@ final class PrimaryAlerts {
               .texts(
                   "a primary was started with an empty or outdated data directory",
                   "a standby is promoted, or the primary returns with its data",
-                  "Clients are not routed to it. Attach the right volume, or fail over. If you restored it on purpose, put its standbys in maintenance and rebuild them.")
+                  "Clients are not routed to it. Attach the right volume. If you restored it on purpose, put its standbys in maintenance and rebuild them.")
+              .advises(FAIL_OVER, "If the data cannot be restored, fail over.")
               .recovers(ClusterRecovery::workingPrimary)
               .rank(5),
           critical("not-monitored", ONE_MINUTE)
@@ -84,7 +87,10 @@ final class PrimaryAlerts {
               .texts(
                   "two nodes of a cluster accept writes (split brain); a former primary that cannot commit counts only if it is not fenced within 20 s",
                   "only one node accepts writes",
-                  "Data can diverge. If one node is a former primary, stop PostgreSQL on it and keep the current primary. Otherwise block client access to one node and select the correct primary on the cluster page. Recover rows written to the other node manually.")
+                  "Data can diverge. If one node is a former primary, stop PostgreSQL on it and keep the current primary. Otherwise block client access to one node. Recover rows written to the other node manually.")
+              .advises(
+                  NAME_PRIMARY,
+                  "If neither was replaced, select the correct primary on the cluster page.")
               .recovers(ClusterRecovery::singlePrimary)
               .rank(1),
           critical("writes-stalled", STALL_THRESHOLD)

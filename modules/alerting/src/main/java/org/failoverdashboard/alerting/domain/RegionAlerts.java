@@ -143,7 +143,7 @@ public final class RegionAlerts {
             "region " + region, region, "Region %s is unavailable".formatted(region))
         .affecting(
             facts.clusters().stream()
-                .map(cluster -> cluster.affectedAt(node -> node.region().equals(region)))
+                .map(cluster -> ClusterImpact.ofLost(cluster, node -> node.region().equals(region)))
                 .filter(it -> !it.nodes().isEmpty())
                 .sorted(Comparator.comparing(AffectedCluster::name))
                 .toList());

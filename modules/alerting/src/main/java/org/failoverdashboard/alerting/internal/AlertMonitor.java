@@ -10,8 +10,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.failoverdashboard.alerting.api.ChannelService;
@@ -31,6 +29,7 @@ import org.failoverdashboard.failover.api.DependentService;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.api.MaintenanceJob;
+import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.RunningInstance;
@@ -69,6 +68,7 @@ public class AlertMonitor {
   @Inject LiveClusterViews live;
   @Inject MonitoringService monitoring;
   @Inject ReadinessService readiness;
+  @Inject PredictionService predictions;
   @Inject IncidentService incidentService;
   @Inject ChartService chartService;
   @Inject InstanceRegistry instanceRegistry;
@@ -156,11 +156,8 @@ public class AlertMonitor {
         incidents.stream()
             .filter(incident -> incident.endedAt() == null || incident.endedAt().isAfter(since))
             .collect(Collectors.groupingBy(Incident::cluster));
-    Set<UUID> clearedIncidents =
-        incidents.stream()
-            .filter(it -> Objects.equals(it.lostTransactions(), 0L))
-            .map(Incident::id)
-            .collect(Collectors.toSet());
+    Map<UUID, Incident> incidentsById =
+        incidents.stream().collect(Collectors.toMap(Incident::id, it -> it));
     return new AlertFacts(
         time.now(),
         live.clusters().stream()
@@ -176,7 +173,8 @@ public class AlertMonitor {
                     unfinished.getOrDefault(view.name(), List.of()),
                     isFencingOnTime(view),
                     dependents.of(view.id()).entries(),
-                    clearedIncidents))
+                    incidentsById,
+                    isPromotable(view)))
             .toList(),
         instances,
         circuitBreaker.state().massFailure(),
@@ -194,6 +192,14 @@ public class AlertMonitor {
             peerViews.all(),
             incidents.stream().filter(it -> it.degradation() != null).toList(),
             group.status()));
+  }
+
+  private boolean isPromotable(ClusterView view) {
+    return view.diagnosis().kind().acceptsWrites()
+        || predictions
+            .primaryLost(view.id())
+            .flatMap(it -> it.decision().bestCandidate())
+            .isPresent();
   }
 
   private boolean isFencingOnTime(ClusterView view) {

@@ -6,6 +6,7 @@ import static org.failoverdashboard.fixtures.Records.with;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
@@ -112,6 +113,7 @@ class AlertRecoveryTest {
 
   private Alert alert(String kind) {
     return Fleets.alert("orders", kind, Severity.WARNING, 0)
-        .withClusters(List.of(ClusterImpact.of(orders.facts(), List.of("orders-2"))));
+        .withClusters(
+            List.of(ClusterImpact.of(orders.facts(), List.of("orders-2"), Optional.empty())));
   }
 }

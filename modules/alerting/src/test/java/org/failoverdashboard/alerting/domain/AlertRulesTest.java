@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -387,7 +388,10 @@ class AlertRulesTest {
                     null,
                     List.of("team:shop"),
                     "ann requested a failover that can lose data. A second user must approve it by 20 Dec 03:10 UTC: 2.0 kB may be lost")
-                .affecting(List.of(ClusterImpact.of(facts.clusters().getFirst(), List.of()))));
+                .affecting(
+                    List.of(
+                        ClusterImpact.of(
+                            facts.clusters().getFirst(), List.of(), Optional.empty()))));
     assertThat(AlertRules.RULES)
         .filteredOn(it -> it.has(AlertRule.Trait.URGENT))
         .extracting(AlertRule::id)

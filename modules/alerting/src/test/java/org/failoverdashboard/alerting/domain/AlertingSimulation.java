@@ -67,6 +67,14 @@ final class AlertingSimulation {
         .collect(Collectors.joining());
   }
 
+  String remedy(String kind) {
+    return alerts.values().stream()
+        .filter(it -> it.kind().equals(kind))
+        .findFirst()
+        .orElseThrow()
+        .remedy();
+  }
+
   List<Notification> notifications(String channel) {
     return messagesTo(channel).map(Message::notification).toList();
   }

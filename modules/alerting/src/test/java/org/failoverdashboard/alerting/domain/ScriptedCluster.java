@@ -5,10 +5,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.Readiness;
@@ -30,6 +32,9 @@ final class ScriptedCluster {
   private final List<Incident.Phase> phases = new ArrayList<>();
   final List<Finding> findings = new ArrayList<>();
   Duration commitTime = Duration.ofMillis(5);
+  boolean paused;
+  boolean lossReviewed;
+  private final List<Incident> earlierIncidents = new ArrayList<>();
   private Incident.Kind kind = Incident.Kind.FAILOVER;
   private int primary = 1;
   private int formerPrimary = 1;
@@ -56,6 +61,9 @@ final class ScriptedCluster {
   }
 
   private void stopPrimary(Incident.Kind incidentKind, IncidentPhase phase) {
+    if (!phases.isEmpty()) {
+      earlierIncidents.add(incident());
+    }
     kind = incidentKind;
     formerPrimary = primary;
     phases.clear();
@@ -116,7 +124,10 @@ final class ScriptedCluster {
     NodeView published = nodes.get(primary - 1);
     Diagnosis.Kind diagnosis =
         published.unresponsive() ? Diagnosis.Kind.PRIMARY_DEAD : Diagnosis.Kind.DEGRADED;
-    List<Incident> incidents = phases.isEmpty() ? List.of() : List.of(incident());
+    List<Incident> incidents =
+        phases.isEmpty()
+            ? List.of()
+            : Stream.concat(Stream.of(incident()), earlierIncidents.stream()).toList();
     return new ClusterAlertFacts(
         new ClusterView(
             Fleets.view(name).id(),
@@ -124,7 +135,7 @@ final class ScriptedCluster {
             1,
             published.id(),
             new Diagnosis(diagnosis, published.id(), ""),
-            false,
+            paused,
             List.of("team:" + name),
             nodes,
             Fleets.START_TIME),
@@ -137,7 +148,8 @@ final class ScriptedCluster {
         incidents.stream().filter(Incident::open).toList(),
         false,
         List.of(),
-        isCleared() ? Set.of(incidentId()) : Set.of());
+        incidents.stream().collect(Collectors.toMap(Incident::id, it -> it, (latest, _) -> latest)),
+        true);
   }
 
   private NodeView node(int number) {
@@ -185,8 +197,8 @@ final class ScriptedCluster {
         null,
         null,
         ended && states[formerPrimary - 1] != NodeState.STREAMING,
-        lostBytes > 0 || (lostTransactions != null && !isCleared()),
-        null,
+        ended && !lossReviewed && (lostBytes > 0 || (lostTransactions != null && !isCleared())),
+        lossReviewed ? new Incident.LossReview(Actor.user("ann"), last.at(), "") : null,
         null,
         null,
         null,

@@ -86,6 +86,51 @@ class TranscriptTest {
   }
 
   @Test
+  void reviewedLossIsStatedByNoLaterMessage() {
+    orders.losePrimary();
+    orders.promote(2, 8_192);
+    system.run(30);
+    int before = system.notifications("chat").size();
+    orders.lossReviewed = true;
+    orders.failRejoin();
+    system.run(120);
+
+    assertThat(headlinesAfter(before))
+        .isNotEmpty()
+        .noneMatch(it -> it.contains("Data may be lost"));
+  }
+
+  @Test
+  void losslessFailoverDoesNotStateAnEarlierLoss() {
+    orders.losePrimary();
+    orders.promote(2, 8_192);
+    orders.rejoin();
+    system.run(600);
+    int before = system.notifications("chat").size();
+    failOver(orders, 3);
+    system.run(30);
+    orders.rejoin();
+    system.run(60);
+
+    assertThat(headlinesAfter(before)).hasSize(3).noneMatch(it -> it.contains("may be lost"));
+  }
+
+  @Test
+  void adviceNamesAFailoverOnlyWhileItWouldBeAccepted() {
+    orders.paused = true;
+    orders.losePrimary();
+    orders.reach(IncidentPhase.BLOCKED);
+    system.run(5);
+    assertThat(system.remedy("failover-refused"))
+        .contains("Resume")
+        .doesNotContain("force a failover");
+
+    orders.paused = false;
+    system.run(1);
+    assertThat(system.remedy("failover-refused")).contains("force a failover");
+  }
+
+  @Test
   void eachLockedOutApplicationIsSent() {
     Condition lockedOut = ReadinessTable.find("application-locked-out").orElseThrow();
     for (String user : List.of("shop", "wiki")) {
