@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusters the affected clusters, as last evaluated
  * @param incident the id of the related incident, if any
  * @param outcome null while the condition holds, or if an earlier version ended the alert
- * @param remedy the recommended action; null if this version does not know the alert kind
+ * @param remedy the recommended action, as last evaluated; null if there is none
  */
 public record Alert(
     UUID id,
@@ -198,6 +198,26 @@ public record Alert(
 
   public Alert withClusters(List<AffectedCluster> newClusters) {
     return withState(summary, newClusters, incident, outcome);
+  }
+
+  public Alert withRemedy(@Nullable String newRemedy) {
+    return new Alert(
+        id,
+        subject,
+        kind,
+        severity,
+        summary,
+        cluster,
+        region,
+        tags,
+        openedAt,
+        acknowledged,
+        resolvedAt,
+        deliveries,
+        clusters,
+        incident,
+        outcome,
+        newRemedy);
   }
 
   /** Returns the state of this alert at a time when it was open. Earlier effects are not stored. */

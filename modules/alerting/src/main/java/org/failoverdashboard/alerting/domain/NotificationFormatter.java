@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
@@ -87,9 +88,8 @@ public record NotificationFormatter(String root) {
     }
     notification.alerts().stream()
         .filter(Alert::isOpen)
-        .map(Alert::kind)
+        .flatMap(alert -> Stream.ofNullable(alert.remedy()))
         .distinct()
-        .flatMap(kind -> AlertRules.remedy(kind).stream())
         .limit(3)
         .forEach(lines::add);
     if (root.isEmpty()) {
@@ -175,7 +175,7 @@ public record NotificationFormatter(String root) {
   private Map<String, String> annotations(Alert alert) {
     Map<String, String> annotations = new LinkedHashMap<>();
     annotations.put("summary", Notification.formatSummary(alert));
-    annotations.put("description", AlertRules.remedy(alert.kind()).orElse(""));
+    annotations.put("description", Objects.requireNonNullElse(alert.remedy(), ""));
     if (alert.incident() != null) {
       annotations.put("incident_url", root + incidentPath(alert.incident()));
     }

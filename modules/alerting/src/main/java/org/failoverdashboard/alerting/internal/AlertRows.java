@@ -53,7 +53,7 @@ final class AlertRows {
       """
       select id, subject, kind, severity, summary, cluster, region, tags, opened_at,
              acknowledged_at, acknowledged_by, acknowledged_reason, resolved_at,
-             clusters, incident, recovered, outcome
+             clusters, incident, recovered, outcome, remedy
         from alert
       """;
 
@@ -61,15 +61,15 @@ final class AlertRows {
   private static final String INSERT_SQL =
       """
       insert into alert (id, subject, kind, severity, summary, cluster, region, tags, opened_at,
-                         clusters, incident)
-      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?::jsonb, ?)
+                         clusters, incident, remedy)
+      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?::jsonb, ?, ?)
       on conflict (subject, kind) where resolved_at is null do nothing\
       """;
 
   private static final String SAVE_SQL =
       """
       update alert set summary = ?, clusters = ?::jsonb, incident = ?, recovered = ?, outcome = ?,
-                       resolved_at = ?
+                       remedy = ?, resolved_at = ?
        where id = ? and resolved_at is null\
       """;
 
@@ -131,7 +131,8 @@ final class AlertRows {
               alert.tags().toArray(String[]::new),
               alert.openedAt(),
               JSON.valueToTree(alert.clusters()).toString(),
-              alert.incident()
+              alert.incident(),
+              alert.remedy()
             });
   }
 
@@ -148,6 +149,7 @@ final class AlertRows {
               alert.incident(),
               alert.outcome() == null ? null : alert.outcome().recovered(),
               alert.outcome() == null ? null : alert.outcome().summary(),
+              alert.remedy(),
               alert.resolvedAt(),
               alert.id()
             });
@@ -166,6 +168,7 @@ final class AlertRows {
 
   private static Alert parseAlert(ResultSet row) throws SQLException {
     String outcome = row.getString("outcome");
+    String remedy = row.getString("remedy");
     Instant acknowledgedAt = Sql.instantOrNull(row, "acknowledged_at");
     return new Alert(
         row.getObject("id", UUID.class),
@@ -188,7 +191,7 @@ final class AlertRows {
         parseClusters(row.getString("clusters")),
         row.getObject("incident", UUID.class),
         outcome == null ? null : new AlertOutcome(row.getBoolean("recovered"), outcome),
-        AlertRules.remedy(row.getString("kind")).orElse(null));
+        remedy == null ? AlertRules.remedy(row.getString("kind")).orElse(null) : remedy);
   }
 
   private static List<AffectedCluster> parseClusters(String json) throws SQLException {

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class NotificationFormatterTest {
   private static final String SUMMARY = "<!channel> *a* & [b](c)";
-  private static final Alert ALERT = with(Fleets.lagAlert(SUMMARY), Alert::region, "eu-west-1");
+  private static final Alert ALERT =
+      with(Fleets.lagAlert(SUMMARY), Alert::region, "eu-west-1").withRemedy("Resume replay.");
 
   private final NotificationFormatter formatter =
       new NotificationFormatter("https://db.example.com");
@@ -29,9 +30,7 @@ class NotificationFormatterTest {
         .isEqualTo("Warning: orders: &lt;!channel&gt; *a* &amp; [b](c)");
     assertThat(body.path("mrkdwn").asBoolean(true)).isFalse();
     JsonNode attachment = body.path("attachments").path(0);
-    assertThat(attachment.path("text").asText())
-        .contains("&lt;!channel&gt;")
-        .contains("serves stale data");
+    assertThat(attachment.path("text").asText()).contains("&lt;!channel&gt;", "Resume replay.");
     assertThat(attachment.path("mrkdwn_in").isArray()).isTrue();
     assertThat(attachment.path("title_link").asText())
         .isEqualTo("https://db.example.com/clusters/orders");

@@ -131,6 +131,19 @@ class StoredAlertsIT {
   }
 
   @Test
+  void storesChangedRemedyAndFallsBackToThatOfTheKind() throws SQLException {
+    alerts.applyChanges(List.of(LAG_OPENED), INSTANCE_ACTOR);
+    Alert opened = single(alerts.open());
+
+    alerts.applyChanges(
+        List.of(new AlertChange.Updated(opened.withRemedy("Resume replay."))), INSTANCE_ACTOR);
+    assertThat(single(alerts.open()).remedy()).isEqualTo("Resume replay.");
+
+    control.execute("update alert set remedy = null");
+    assertThat(single(alerts.open()).remedy()).isEqualTo(AlertRules.remedy("lag").orElseThrow());
+  }
+
+  @Test
   void anotherUserCanReplaceAcknowledgment() {
     alerts.applyChanges(List.of(LAG_OPENED), INSTANCE_ACTOR);
     Alert alert = single(alerts.open());
