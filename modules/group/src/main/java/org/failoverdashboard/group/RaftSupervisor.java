@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.common.time.Backoff;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.FileOperations;
 import org.failoverdashboard.group.domain.Epoch;
@@ -29,6 +30,8 @@ final class RaftSupervisor implements AutoCloseable {
   private static final Logger LOG = System.getLogger(RaftSupervisor.class.getName());
   private static final Duration TICK = Duration.ofMillis(200);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final Backoff START_BACKOFF =
+      new Backoff(Duration.ofSeconds(2), Duration.ofSeconds(30));
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofMillis(1_500);
 
   /** The other members elect a leader meanwhile. */
@@ -54,6 +57,7 @@ final class RaftSupervisor implements AutoCloseable {
   private volatile boolean closed;
   private String logged = "";
   private Duration startDelay = RETRY_DELAY;
+  private long failedStarts;
 
   RaftSupervisor(GroupFiles files, MemberState shared, MemberKeys keys, Time time)
       throws IOException {
@@ -194,9 +198,10 @@ final class RaftSupervisor implements AutoCloseable {
               keys,
               new PinnedKeys(key -> shared.state().memberWithKey(key).isPresent()),
               shared::accept);
+      failedStarts = 0;
     } catch (IOException | RuntimeException e) {
       // The port and the disk work, so an early attempt would only fill the log.
-      startDelay = startDelay.multipliedBy(2);
+      startDelay = START_BACKOFF.delay(++failedStarts);
       report(needsReplacement("cannot be opened"), " " + e.getMessage());
     }
   }

@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -23,6 +25,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.group.domain.GroupState;
 import org.failoverdashboard.group.domain.Heartbeat;
@@ -131,7 +134,9 @@ class RaftSupervisorIT {
     for (Host host : hosts) {
       host.start(first);
     }
-    Heartbeat heartbeat = Json.read("{\"database\": {\"role\": \"STARTING\"}}", Heartbeat.class);
+    Heartbeat heartbeat =
+        Json.read(
+            "{\"database\": {\"role\": \"STARTING\"}, \"highestPositions\": {}}", Heartbeat.class);
     delivery =
         heartbeats.scheduleWithFixedDelay(() -> deliver(heartbeat), 0, 100, TimeUnit.MILLISECONDS);
     json.withObject("/epoch").putPOJO("voters", first.memberIds());
@@ -276,6 +281,49 @@ class RaftSupervisorIT {
       Files.move(moved, path);
     }
     follower.start();
+  }
+
+  @Test
+  void repairedMemberStartsSoonAfterManyFailedStarts() throws Exception {
+    Host follower = follower();
+    follower.raft.close();
+    // Ratis cannot open its storage while a directory has the name of its lock file.
+    Path lock = follower.openSegment().getParent().resolveSibling("in_use.lock");
+    Files.deleteIfExists(lock);
+    Files.createDirectory(lock);
+    List<Duration> delays = new CopyOnWriteArrayList<>();
+    Time hurried =
+        new Time() {
+          @Override
+          public Instant now() {
+            return Instant.now();
+          }
+
+          @Override
+          public long nanoTime() {
+            return System.nanoTime();
+          }
+
+          @Override
+          public void sleep(Duration duration) throws InterruptedException {
+            // The probes use the same clock.
+            if (Thread.currentThread().getName().equals("raft-supervisor")) {
+              delays.add(duration);
+            }
+            Thread.sleep(Math.min(duration.toMillis(), 200));
+          }
+        };
+    follower.raft = new RaftSupervisor(follower.files, follower.shared, follower.keys, hurried);
+    follower.raft.start();
+
+    Eventually.holds(
+        "seven delays", () -> delays.stream().filter(it -> it.toSeconds() > 1).count() >= 7);
+    Files.delete(lock);
+    Eventually.holds("a start", () -> follower.raft.running().isPresent());
+    follower.raft.close();
+    follower.start();
+
+    assertThat(Collections.max(delays)).isEqualTo(Duration.ofSeconds(30));
   }
 
   private void startsWithoutVoting(Host host, String problem) throws IOException {
