@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusters the affected clusters, as last evaluated
  * @param incident the id of the related incident, if any
  * @param outcome null while the condition holds, or if an earlier version ended the alert
- * @param remedy the recommended action, as last evaluated; null if there is none
+ * @param remedy the recommended action, as last evaluated; null unless the condition holds
  */
 public record Alert(
     UUID id,
@@ -52,7 +52,7 @@ public record Alert(
    *
    * @param notice the id of the notification, which may cover several alerts
    * @param acknowledgmentSent whether the acknowledgment was also sent (PagerDuty only)
-   * @param over whether the resolution was also sent
+   * @param over whether the resolution was also sent, or needs no notification
    * @param withoutWrites the result of {@link #clustersWithoutWrites} at the last notification
    */
   public record DeliveryRecord(
@@ -68,6 +68,7 @@ public record Alert(
     tags = List.copyOf(tags);
     deliveries = List.copyOf(deliveries);
     clusters = List.copyOf(clusters);
+    remedy = resolvedAt == null && outcome == null ? remedy : null;
   }
 
   /** Creates an alert without affected clusters, incident, outcome or remedy. */
@@ -220,7 +221,7 @@ public record Alert(
         newRemedy);
   }
 
-  /** Returns the state of this alert at a time when it was open. Earlier effects are not stored. */
+  /** Returns this alert without the acknowledgment, notifications and end after that time. */
   public Alert asOf(Instant time) {
     return new Alert(
         id,
@@ -246,9 +247,9 @@ public record Alert(
                     false,
                     List.of()))
             .toList(),
-        List.of(),
+        clusters,
         incident,
-        null,
+        outcome,
         remedy);
   }
 

@@ -25,12 +25,6 @@ import org.jspecify.annotations.Nullable;
 /** Reads and writes the {@code alert} table. */
 final class AlertRows {
   static final String OPEN_CLAUSE = "where resolved_at is null order by opened_at desc, id desc";
-  static final String OPEN_AT_CLAUSE =
-      """
-      where opened_at <= ? and (resolved_at is null or resolved_at > ?)
-         order by opened_at desc, id desc\
-      """;
-
   static final String RESOLVED_CLAUSE =
       "where resolved_at is not null order by resolved_at desc, id desc limit ?";
 
@@ -61,16 +55,52 @@ final class AlertRows {
   private static final String INSERT_SQL =
       """
       insert into alert (id, subject, kind, severity, summary, cluster, region, tags, opened_at,
-                         clusters, incident, remedy)
-      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?::jsonb, ?, ?)
+                         clusters, incident, remedy, changed_at)
+      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?::jsonb, ?, ?, ?)
       on conflict (subject, kind) where resolved_at is null do nothing\
       """;
 
+  /** Without a state of that time, an earlier version wrote the row. Only its summary is known. */
+  private static final String OPEN_AT_SQL =
+      """
+      select id, subject, kind, severity, coalesce(state.summary, alert.summary) as summary, cluster,
+             region, tags, opened_at, acknowledged_at, acknowledged_by, acknowledged_reason,
+             null::timestamptz as resolved_at, coalesce(state.clusters, '[]') as clusters,
+             coalesce(state.incident, alert.incident) as incident, state.recovered, state.outcome,
+             state.remedy
+        from alert left join lateral (
+               select since, summary, clusters, incident, recovered, outcome, remedy
+                 from alert_history where alert_id = alert.id and since <= ?
+                union all
+               select changed_at, summary, clusters, incident, recovered, outcome, remedy
+                where coalesce(resolved_at, changed_at) <= ? and changed_at is not null
+                order by since desc limit 1) state on true
+       where opened_at <= ? and (resolved_at is null or resolved_at > ?)
+       order by opened_at desc, id desc\
+      """;
+
+  /**
+   * Moves the replaced state to the history. Figures can change every second, so a state that
+   * differs only in its text is kept at intervals of a tenth of the alert's age, at most hourly.
+   */
   private static final String SAVE_SQL =
       """
+      with change as (select ?::uuid as alert_id, ?::timestamptz as at),
+      kept as (
+        insert into alert_history (alert_id, since, summary, clusters, incident, recovered, outcome,
+                                   remedy)
+        select id, changed_at, summary, clusters, incident, recovered, outcome, remedy
+          from alert join change on id = alert_id
+         where resolved_at is null and changed_at is not null and not exists (
+           select from (select * from alert_history where alert_id = alert.id
+                         order by since desc limit 1) last
+            where (last.clusters, last.incident, last.recovered, last.remedy) is not distinct from
+                  (alert.clusters, alert.incident, alert.recovered, alert.remedy)
+              and at < last.since + least((last.since - opened_at) / 10, interval '1 h'))
+        on conflict do nothing)
       update alert set summary = ?, clusters = ?::jsonb, incident = ?, recovered = ?, outcome = ?,
-                       remedy = ?, resolved_at = ?
-       where id = ? and resolved_at is null\
+                       remedy = ?, resolved_at = ?, changed_at = at
+        from change where id = alert_id and resolved_at is null\
       """;
 
   /** Tolerates the fields of a newer version during a rolling upgrade. */
@@ -81,8 +111,19 @@ final class AlertRows {
 
   static List<Alert> read(Connection connection, String clause, Object... arguments)
       throws SQLException {
-    List<Alert> alerts =
-        Sql.list(connection, SELECT_SQL + clause, AlertRows::parseAlert, arguments);
+    return query(connection, SELECT_SQL + clause, arguments);
+  }
+
+  /** Returns the alerts that were open at that time, in their state of that time. */
+  static List<Alert> readOpenAt(Connection connection, Instant time) throws SQLException {
+    return query(connection, OPEN_AT_SQL, time, time, time, time).stream()
+        .map(alert -> alert.asOf(time))
+        .toList();
+  }
+
+  private static List<Alert> query(Connection connection, String sql, Object... arguments)
+      throws SQLException {
+    List<Alert> alerts = Sql.list(connection, sql, AlertRows::parseAlert, arguments);
     return alerts.isEmpty() ? alerts : readDeliveries(connection, alerts);
   }
 
@@ -132,26 +173,29 @@ final class AlertRows {
               alert.openedAt(),
               JSON.valueToTree(alert.clusters()).toString(),
               alert.incident(),
-              alert.remedy()
+              alert.remedy(),
+              alert.openedAt()
             });
   }
 
   /** Stores the result of an evaluation, and returns the alerts that were still open. */
-  static List<Alert> save(Connection connection, List<Alert> alerts) throws SQLException {
+  static List<Alert> save(Connection connection, Instant now, List<Alert> alerts)
+      throws SQLException {
     return update(
         connection,
         SAVE_SQL,
         alerts,
         alert ->
             new @Nullable Object[] {
+              alert.id(),
+              now,
               alert.summary(),
               JSON.valueToTree(alert.clusters()).toString(),
               alert.incident(),
               alert.outcome() == null ? null : alert.outcome().recovered(),
               alert.outcome() == null ? null : alert.outcome().summary(),
               alert.remedy(),
-              alert.resolvedAt(),
-              alert.id()
+              alert.resolvedAt()
             });
   }
 

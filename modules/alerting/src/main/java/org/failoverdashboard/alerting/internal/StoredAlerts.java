@@ -110,11 +110,7 @@ final class StoredAlerts implements AlertService {
 
   @Override
   public List<Alert> openAt(Instant instant) {
-    return transactions
-        .run(connection -> AlertRows.read(connection, AlertRows.OPEN_AT_CLAUSE, instant, instant))
-        .stream()
-        .map(alert -> alert.asOf(instant))
-        .toList();
+    return transactions.run(connection -> AlertRows.readOpenAt(connection, instant));
   }
 
   @Override
@@ -187,11 +183,13 @@ final class StoredAlerts implements AlertService {
       }
       AlertRows.save(
           connection,
+          now,
           ofType(changes, AlertChange.Updated.class).stream()
               .map(AlertChange.Updated::alert)
               .toList());
       AlertRows.save(
               connection,
+              now,
               ofType(changes, AlertChange.Resolved.class).stream()
                   .map(it -> it.alert().endedAt(now))
                   .toList())

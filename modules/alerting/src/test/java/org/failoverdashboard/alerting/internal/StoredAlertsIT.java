@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -24,9 +25,9 @@ import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.fixtures.ControlPostgres;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.history.api.incidents.Incident.Assignee;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
@@ -51,7 +52,7 @@ class StoredAlertsIT {
           new AlertMatch("orders", "orders", "eu-west-1", List.of("team:shop"), "7 min behind"),
           null);
 
-  private final SystemTime time = new SystemTime();
+  private final ManualTime time = new ManualTime();
   private final IdGenerator idGenerator = new UuidV7(time, new SecureRandom());
   private final List<DomainEvent> recordedEvents = new ArrayList<>();
   private final List<String> assignments = new ArrayList<>();
@@ -60,6 +61,8 @@ class StoredAlertsIT {
 
   @BeforeAll
   void startServer(@TempDir Path directory) {
+    // The database purges resolved alerts by its own clock.
+    time.pass(Duration.ofSeconds(Duration.between(time.now(), Instant.now()).toSeconds()));
     control = new ControlPostgres(directory);
     String key = Base64.getEncoder().encodeToString(new byte[32]);
     alerts =
@@ -117,6 +120,7 @@ class StoredAlertsIT {
             new AlertOutcome(false, "orders-2 is in maintenance"));
     alerts.applyChanges(List.of(new AlertChange.Updated(updated)), INSTANCE_ACTOR);
     assertThat(alerts.open()).containsExactly(updated);
+    assertThat(updated.remedy()).as("the advice after the condition has ended").isNull();
     alerts.applyChanges(List.of(new AlertChange.Resolved(updated)), INSTANCE_ACTOR);
     alerts.applyChanges(List.of(new AlertChange.Resolved(updated)), INSTANCE_ACTOR);
 
@@ -189,8 +193,10 @@ class StoredAlertsIT {
     alerts.applyChanges(List.of(LAG_OPENED), INSTANCE_ACTOR);
     Alert alert = single(alerts.open());
     Instant whileOpen = time.now();
+    time.pass(Duration.ofSeconds(1));
     alerts.acknowledge(alert.id(), ANN, "I look");
     Instant afterAcknowledgment = time.now();
+    time.pass(Duration.ofSeconds(1));
     alerts.applyChanges(List.of(new AlertChange.Resolved(alert)), INSTANCE_ACTOR);
 
     assertThat(alerts.openAt(before)).isEmpty();
@@ -198,6 +204,35 @@ class StoredAlertsIT {
     assertThat(single(alerts.openAt(afterAcknowledgment)).acknowledged()).isNotNull();
     assertThat(single(alerts.openAt(afterAcknowledgment)).resolvedAt()).isNull();
     assertThat(alerts.openAt(time.now())).isEmpty();
+  }
+
+  @Test
+  void pastTimeShowsTheStateOfThatTimeFromFewRows() throws SQLException {
+    Instant start = time.now();
+    alerts.applyChanges(List.of(LAG_OPENED), INSTANCE_ACTOR);
+    Alert alert = single(alerts.open());
+    for (int second = 10; second <= 2_000; second += 10) {
+      time.pass(Duration.ofSeconds(10));
+      Alert changed = alert.withState("" + second, List.of(), null, null);
+      alerts.applyChanges(
+          List.of(new AlertChange.Updated(changed.withRemedy(second == 1_500 ? "Resume" : "Wait"))),
+          INSTANCE_ACTOR);
+    }
+    time.pass(Duration.ofSeconds(10));
+    Alert ended = alert.withOutcome(new AlertOutcome(true, "It has caught up"));
+    alerts.applyChanges(List.of(new AlertChange.Resolved(ended)), INSTANCE_ACTOR);
+
+    assertThat(alerts.openAt(start.plusSeconds(9))).containsExactly(alert);
+    for (int second = 10; second <= 2_000; second += 10) {
+      Alert past = single(alerts.openAt(start.plusSeconds(second)));
+      assertThat(Integer.parseInt(past.description())).isBetween(second * 9 / 10 - 10, second);
+      assertThat(past.remedy()).isEqualTo(second == 1_500 ? "Resume" : "Wait");
+    }
+    control.execute("do $$ begin assert (select count(*) from alert_history) < 50; end $$");
+
+    // An earlier version has stored only the last state.
+    control.execute("truncate alert_history; update alert set changed_at = null");
+    assertThat(alerts.openAt(start)).containsExactly(alert);
   }
 
   @Test
