@@ -83,8 +83,8 @@ class Silence extends Reasoned {
   told({ key, kind, cluster, subject }) {
     return {
       title: `Silence ${key}`, does: "Silence alert", rest: "/alerting/silences",
-      means: "No notifications are sent during this period. The alert stays visible on this page.",
-      body: { minutes: Number(this.value("hours") || HOURS[0]) * 60, matching: { kinds: [kind], ...(cluster ? { clusters: [cluster] } : { subjects: [subject] }) } },
+      means: "No notifications are sent during this period. PagerDuty, Alertmanager and webhooks still receive the end of an alert that they already have. The alert stays visible on this page.",
+      body: { minutes: Number(this.value("hours") || HOURS[0]) * 60, matching: { kinds: [kind], ...(cluster && { clusters: [cluster] }), ...(subject !== cluster && { subjects: [subject] }) } },
       fields: h("div", { class: "field wide" }, h("label", { for: "silence-hours" }, "Duration"), h("select", { name: "hours", id: "silence-hours" }, HOURS.map((hours) => h("option", { value: hours }, hours < 48 ? plural(hours, "hour") : plural(hours / 24, "day"))))),
     };
   }

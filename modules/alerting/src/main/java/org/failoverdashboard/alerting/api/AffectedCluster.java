@@ -49,4 +49,8 @@ public record AffectedCluster(
     tags = List.copyOf(tags);
     nodes = List.copyOf(nodes);
   }
+
+  public AffectedCluster withWrites(WriteState newWrites) {
+    return new AffectedCluster(name, tags, nodes, newWrites, loss, lossUnverified);
+  }
 }

@@ -10,5 +10,13 @@ public enum ChannelType {
   /** Microsoft Teams, through a Power Automate workflow. */
   TEAMS,
   /** Any receiver of the Alertmanager webhook format. */
-  WEBHOOK
+  WEBHOOK;
+
+  /** Whether the receiver keeps an alert open until it receives the end. Others show messages. */
+  public boolean tracksState() {
+    return switch (this) {
+      case ALERTMANAGER, PAGERDUTY, WEBHOOK -> true;
+      case EMAIL, SLACK, TEAMS -> false;
+    };
+  }
 }

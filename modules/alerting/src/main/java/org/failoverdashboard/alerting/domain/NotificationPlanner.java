@@ -16,6 +16,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.alerting.api.AlertSilence;
@@ -126,7 +127,18 @@ public record NotificationPlanner(
         dueNotifications.add(
             new Notification(
                 id, isAlertmanager ? Occasion.STILL_OPEN : occasion(firingAlerts), firingAlerts)));
-    return dueNotifications;
+    return dueNotifications.stream()
+        .map(it ->
+            new Notification(
+                it.id(), it.occasion(), it.alerts().stream().map(this::withLaterOutages).toList()))
+        .toList();
+  }
+
+  /** Returns the alerts whose end the channel must never receive, because it was silenced. */
+  public List<Alert> silencedEnds(NotificationChannel channel) {
+    return alerts.stream()
+        .filter(it -> !it.isOpen() && awaitsEnd(it, channel) && isWithheld(it, channel))
+        .toList();
   }
 
   /**
@@ -173,7 +185,8 @@ public record NotificationPlanner(
     if (newAlerts.stream().anyMatch(alert -> !alert.openedAt().plus(GROUP_WINDOW).isAfter(now))
         || (hasGroupWindowPassed(channel)
             && newAlerts.stream().anyMatch(it -> isUrgent(it) && !awaitsPredecessor(it)))) {
-      List<Alert> firingAlerts = withUpcomingAlerts(channel, newAlerts, groupable);
+      List<Alert> firingAlerts =
+          firstGroup(channel, withUpcomingAlerts(channel, newAlerts, groupable));
       UUID id =
           findPredecessor(channel, deliveredAlerts, firingAlerts)
               .orElseGet(() -> deriveNotificationId(channel, firingAlerts));
@@ -187,6 +200,16 @@ public record NotificationPlanner(
     deliveredAlerts.forEach((notificationId, groupAlerts) ->
         planFollowUp(channel, notificationId, groupAlerts).ifPresent(dueNotifications::add));
     return dueNotifications;
+  }
+
+  /**
+   * A PagerDuty incident keeps its first severity, so a warning in it would prolong a critical
+   * page. The warnings are due next.
+   */
+  private static List<Alert> firstGroup(NotificationChannel channel, List<Alert> newAlerts) {
+    List<Alert> critical =
+        newAlerts.stream().filter(it -> it.severity() == Severity.CRITICAL).toList();
+    return channel.type() == ChannelType.PAGERDUTY && !critical.isEmpty() ? critical : newAlerts;
   }
 
   /**
@@ -247,7 +270,7 @@ public record NotificationPlanner(
           ? Optional.empty()
           : Optional.of(new Notification(notificationId, Occasion.OVER, groupAlerts));
     }
-    if (groupAlerts.stream().anyMatch(alert -> isUpdateDue(alert, channel))) {
+    if (groupAlerts.stream().anyMatch(it -> isUpdateDue(it, channel) || isEndDue(it, channel))) {
       return Optional.of(new Notification(notificationId, Occasion.UPDATED, groupAlerts));
     }
     if (openAlerts.stream().allMatch(alert -> alert.acknowledged() != null)) {
@@ -260,7 +283,7 @@ public record NotificationPlanner(
     }
     List<Alert> unacknowledgedAlerts =
         openAlerts.stream()
-            .filter(alert -> alert.acknowledged() == null && !isSilenced(alert, channel))
+            .filter(alert -> alert.acknowledged() == null && !isSilenced(alert, channel, _ -> true))
             .toList();
     return unacknowledgedAlerts.stream().anyMatch(alert -> isReminderDue(alert, channel))
         ? Optional.of(new Notification(notificationId, Occasion.STILL_OPEN, unacknowledgedAlerts))
@@ -268,18 +291,36 @@ public record NotificationPlanner(
   }
 
   /**
-   * Whether the end of this alert would say that writes work, although they have failed since. An
-   * outage can be between two alerts, so one that awaits proof of recovery counts too. PagerDuty
-   * shows no text for an end.
+   * Whether writes have failed since this alert ended, so that a user could mistake its end for
+   * that of the outage. A receiver that tracks state must not wait for the outage.
    */
   private boolean precedesOutage(Alert ended, NotificationChannel channel) {
-    return channel.type() != ChannelType.PAGERDUTY
-        && ended.clusters().stream()
-            .filter(it -> !it.writes().isInterrupted())
-            .anyMatch(cluster ->
-                alerts.stream()
-                    .anyMatch(
-                        it -> it.isOpen() && it.clustersWithoutWrites().contains(cluster.name())));
+    return !channel.type().tracksState() && !withLaterOutages(ended).equals(ended);
+  }
+
+  /** Keeps an ended alert from saying that writes work, although they have failed since. */
+  private Alert withLaterOutages(Alert alert) {
+    return alert.isOpen()
+        ? alert
+        : alert.withClusters(alert.clusters().stream().map(this::withLaterOutage).toList());
+  }
+
+  /** An outage can be between two alerts, so one that awaits proof of recovery counts too. */
+  private AffectedCluster withLaterOutage(AffectedCluster cluster) {
+    return cluster.writes().isInterrupted()
+        ? cluster
+        : alerts.stream()
+            .filter(Alert::isOpen)
+            .flatMap(it -> it.clusters().stream())
+            .filter(it -> it.name().equals(cluster.name()) && it.writes().isInterrupted())
+            .findFirst()
+            .map(it -> cluster.withWrites(it.writes()))
+            .orElse(cluster);
+  }
+
+  /** A webhook tracks each alert of a group. Ends within the window share one update. */
+  private boolean isEndDue(Alert alert, NotificationChannel channel) {
+    return channel.type() == ChannelType.WEBHOOK && !endTime(alert).plus(GROUP_WINDOW).isAfter(now);
   }
 
   /** Whether the channel was notified of an outage that has ended, although its alerts have not. */
@@ -292,7 +333,7 @@ public record NotificationPlanner(
         && (alert.isCurrent() || !alert.isOpen())
         && !since.plus(UPDATE_INTERVAL).isAfter(now)
         && !Set.copyOf(alert.clustersWithoutWrites()).containsAll(delivery.withoutWrites())
-        && !isSilenced(alert, channel);
+        && !isSilenced(alert, channel, _ -> true);
   }
 
   private static Alert.DeliveryRecord deliveryTo(Alert alert, NotificationChannel channel) {
@@ -334,14 +375,24 @@ public record NotificationPlanner(
 
   /** Returns the delivered alerts whose resolution has not been sent, by notification id. */
   private Map<UUID, List<Alert>> findDeliveredAlerts(NotificationChannel channel) {
-    Map<UUID, List<Alert>> deliveredAlerts = new LinkedHashMap<>();
-    for (Alert alert : alerts) {
-      Optional<Alert.DeliveryRecord> delivery =
-          alert.deliveryTo(channel.name()).filter(it -> !it.over());
-      delivery.ifPresent(
-          it -> deliveredAlerts.computeIfAbsent(it.notice(), _ -> new ArrayList<>()).add(alert));
-    }
-    return deliveredAlerts;
+    return alerts.stream()
+        .filter(it -> awaitsEnd(it, channel) && !isWithheld(it, channel))
+        .collect(
+            Collectors.groupingBy(
+                it -> deliveryTo(it, channel).notice(), LinkedHashMap::new, Collectors.toList()));
+  }
+
+  private static boolean awaitsEnd(Alert alert, NotificationChannel channel) {
+    return alert.deliveryTo(channel.name()).filter(it -> !it.over()).isPresent();
+  }
+
+  /**
+   * A receiver that tracks state would keep a silenced alert open forever without its end.
+   * Maintenance withholds no end, because it closes the alerts of its node.
+   */
+  private boolean isWithheld(Alert alert, NotificationChannel channel) {
+    return !channel.type().tracksState()
+        && isSilenced(alert, channel, NotificationPlanner::isUserCreated);
   }
 
   private List<Alert> findNewAlerts(NotificationChannel channel) {
@@ -377,7 +428,7 @@ public record NotificationPlanner(
         && (alert.isOpen()
             ? alert.outcome() == null || !alert.outcome().recovered()
             : wasMissed(alert, channel) && !precedesOutage(alert, channel))
-        && routedScopes(alert, channel).anyMatch(it -> !isSilenced(it))
+        && routedScopes(alert, channel).anyMatch(it -> !isSilenced(it, _ -> true))
         // A failing channel is not notified of its own failure.
         && !alert.subject().equals("channel " + channel.name());
   }
@@ -405,13 +456,15 @@ public record NotificationPlanner(
   }
 
   /** A silence for one cluster does not mute a shared alert for the other clusters. */
-  private boolean isSilenced(Alert alert, NotificationChannel channel) {
+  private boolean isSilenced(Alert alert, NotificationChannel channel, Predicate<AlertSilence> by) {
     List<Alert> scopes = routedScopes(alert, channel).toList();
-    return scopes.isEmpty() ? isSilenced(alert) : scopes.stream().allMatch(this::isSilenced);
+    return scopes.isEmpty()
+        ? isSilenced(alert, by)
+        : scopes.stream().allMatch(it -> isSilenced(it, by));
   }
 
-  private boolean isSilenced(Alert alert) {
-    return silences.stream().anyMatch(silence -> silence.covers(alert, endTime(alert)));
+  private boolean isSilenced(Alert alert, Predicate<AlertSilence> by) {
+    return silences.stream().filter(by).anyMatch(silence -> silence.covers(alert, endTime(alert)));
   }
 
   private Instant endTime(Alert alert) {

@@ -203,6 +203,14 @@ final class ChannelRows {
     Sql.update(connection, CLOSE_DELIVERIES_SQL, channel);
   }
 
+  /** Records that the channel needs no further notification about these alerts. */
+  void closeDeliveries(Connection connection, NotificationChannel channel, List<Alert> alerts)
+      throws SQLException {
+    for (Alert alert : alerts) {
+      Sql.update(connection, CLOSE_DELIVERIES_SQL + " and alert_id = ?", channel.id(), alert.id());
+    }
+  }
+
   void recordDelivery(
       Connection connection,
       NotificationChannel channel,

@@ -152,6 +152,7 @@ final class NotificationDispatcher {
           NotificationPlanner notificationPlanner = createPlanner(connection, now);
           List<NotificationChannel> dueChannels = new ArrayList<>();
           for (NotificationChannel channel : readyChannels) {
+            rows.closeDeliveries(connection, channel, notificationPlanner.silencedEnds(channel));
             List<Notification> pending = findPendingNotifications(notificationPlanner, channel);
             if (pending.stream()
                 .anyMatch(notification -> awaitingRetry(channel, notification, now).isEmpty())) {

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One channel over time: what it takes is remembered as the store does. */
@@ -106,6 +107,23 @@ class NotificationPlannerTest {
     assertThat(findAlert(lag).deliveries())
         .hasSize(delivered ? 1 : 0)
         .noneMatch(Alert.DeliveryRecord::over);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WEBHOOK", "PAGERDUTY", "ALERTMANAGER"})
+  void endDuringALaterOutageSaysThatWritesAreDown(ChannelType tracksState) {
+    type = tracksState;
+    alerts.add(LAG_ALERT.withClusters(ordersWith(WriteState.WORKING)));
+    deliverAt(5);
+    resolve(LAG_ALERT, 60);
+    alerts.add(
+        alert("orders", "primary-lost", CRITICAL, 60).withClusters(ordersWith(WriteState.DOWN)));
+
+    assertThat(dueNotifications(60))
+        .flatExtracting(Notification::alerts)
+        .filteredOn(it -> !it.isOpen())
+        .map(Alert::description)
+        .containsExactly("Writes are down. It is so.");
   }
 
   private static List<AffectedCluster> ordersWith(WriteState writes) {
@@ -291,6 +309,17 @@ class NotificationPlannerTest {
   }
 
   @Test
+  void sendsTheEndOfAnEarlierWarningDuringMaintenance() {
+    alerts.add(LAG_ALERT);
+    deliverAt(5);
+    Cluster cluster = clusterInMaintenance("orders", START_TIME.plusSeconds(10));
+    silences.addAll(NotificationPlanner.silences(List.of(), List.of(cluster)));
+    resolve(LAG_ALERT, 20);
+
+    assertThat(deliverAt(20)).containsExactly("OVER orders");
+  }
+
+  @Test
   void forgottenMaintenanceSilenceExpires() {
     silences.addAll(
         NotificationPlanner.silences(
@@ -309,7 +338,7 @@ class NotificationPlannerTest {
    * Returns a cluster with a node in maintenance since the given time. Null omits the details of
    * the maintenance.
    */
-  private static Cluster clusterInMaintenance(String name, @Nullable Instant since) {
+  static Cluster clusterInMaintenance(String name, @Nullable Instant since) {
     HostPort address = new HostPort("db.example.com", 5432);
     Node node =
         new Node(

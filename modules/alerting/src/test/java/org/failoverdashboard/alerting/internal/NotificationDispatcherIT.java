@@ -78,7 +78,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("alerts")
 class NotificationDispatcherIT {
   private static final Actor ANN = Actor.user("ann");
-  private static final LiveClusterViews NO_CLUSTERS =
+  static final LiveClusterViews NO_CLUSTERS =
       new LiveClusterViews() {
         @Override
         public List<ClusterView> clusters() {
@@ -295,6 +295,7 @@ class NotificationDispatcherIT {
     assertThatThrownBy(() -> channels.endSilence(silenceId, ANN))
         .isInstanceOf(NotInInventoryException.class);
     assertThat(recordedEvents)
+        .filteredOn(event -> event.cluster().equals(Optional.of("orders")))
         .extracting(DomainEvent::type)
         .containsSubsequence("alert.silenced", "alert.silence_ended");
   }
@@ -650,7 +651,10 @@ class NotificationDispatcherIT {
     receiver.enqueueStatus(404);
 
     assertThat(channels.test("here", ANN).taken()).isFalse();
+    dispatchers.forEach(NotificationDispatcher::deliver);
+    assertThat(findChannel("here").trouble()).contains("test", "HTTP 404");
     assertThat(channels.test("here", ANN).taken()).isTrue();
+    assertThat(findChannel("here").trouble()).isNull();
     assertThat(receiver.acceptedBodies().getFirst().path("text").asText())
         .contains("Test notification sent by ann");
   }
