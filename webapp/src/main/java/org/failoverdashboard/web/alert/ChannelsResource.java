@@ -45,6 +45,14 @@ public class ChannelsResource {
     }
   }
 
+  /** All routes, and the names in them that match nothing. */
+  public record RouteList(List<AlertRoute> items, List<String> warnings) {
+    public RouteList {
+      items = List.copyOf(items);
+      warnings = List.copyOf(warnings);
+    }
+  }
+
   @GET
   @Path("channels")
   @Operation(
@@ -92,8 +100,8 @@ public class ChannelsResource {
   @Path("routes")
   @Operation(summary = "List alert routes; without routes, every alert goes to all channels")
   @APIResponse(responseCode = "200", description = "All routes in evaluation order")
-  public Items<AlertRoute> routes() {
-    return new Items<>(channelService.routes());
+  public RouteList routes() {
+    return withWarnings(channelService.routes());
   }
 
   @PUT
@@ -104,8 +112,12 @@ public class ChannelsResource {
           "The first matching route applies. If it sets go_on, later routes are also"
               + " evaluated. An alert that matches no route goes to all channels.")
   @APIResponse(responseCode = "200", description = "All routes in evaluation order")
-  public Items<AlertRoute> route(@Nullable List<@Nullable AlertRoute> routes) {
-    return new Items<>(channelService.replaceRoutes(routes, caller.actor()));
+  public RouteList route(@Nullable List<@Nullable AlertRoute> routes) {
+    return withWarnings(channelService.replaceRoutes(routes, caller.actor()));
+  }
+
+  private RouteList withWarnings(List<AlertRoute> routes) {
+    return new RouteList(routes, channelService.routeWarnings(routes));
   }
 
   @GET

@@ -82,6 +82,14 @@ public class AlertsPage {
     }
   }
 
+  public List<String> getRouteWarnings() {
+    try {
+      return channelService.routeWarnings(channelService.routes());
+    } catch (ControlDatabaseException _) {
+      return List.of();
+    }
+  }
+
   private static String describe(AlertRoute route) {
     AlertScope scope = Objects.requireNonNullElse(route.matching(), AlertScope.ALL);
     List<String> parts = new ArrayList<>();

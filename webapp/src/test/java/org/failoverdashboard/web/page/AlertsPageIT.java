@@ -142,6 +142,13 @@ final class AlertsPageIT {
       dashboardBrowser.field("route").selectOption("1");
       dashboardBrowser.field("delete-route").press("Enter");
       assertThat(dashboardBrowser.find("#routes")).hasCount(0);
+      dashboardBrowser.fill("channels", "alerts");
+      dashboardBrowser.fill("clusters", "ordres");
+      dashboardBrowser.field("add-route").press("Enter");
+      assertThat(dashboardBrowser.find("#routes ~ .notice")).containsText("cluster ordres");
+      dashboardBrowser.field("route").selectOption("1");
+      dashboardBrowser.field("delete-route").press("Enter");
+      assertThat(dashboardBrowser.find("#routes")).hasCount(0);
       dashboardBrowser.field("channel").selectOption("lead");
       dashboardBrowser.press("delete");
       dashboardBrowser.fill("kind", "no-such-kind");

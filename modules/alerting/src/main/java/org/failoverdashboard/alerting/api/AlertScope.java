@@ -51,12 +51,21 @@ public record AlertScope(
   }
 
   public boolean covers(Alert alert) {
-    return matchesFilter(clusters, alert.cluster())
+    return matchesCluster(alert.cluster(), alert.tags())
         && matchesFilter(regions, alert.region())
-        && (tags.isEmpty() || alert.tags().stream().anyMatch(tags::contains))
         && matchesFilter(kinds, alert.kind())
         && matchesFilter(severities, alert.severity().name())
         && matchesFilter(subjects, alert.subject());
+  }
+
+  /** Whether the scope is limited to certain clusters, and this is one of them. */
+  public boolean selects(String cluster, List<String> clusterTags) {
+    return !(clusters.isEmpty() && tags.isEmpty()) && matchesCluster(cluster, clusterTags);
+  }
+
+  private boolean matchesCluster(@Nullable String cluster, List<String> clusterTags) {
+    return matchesFilter(clusters, cluster)
+        && (tags.isEmpty() || clusterTags.stream().anyMatch(tags::contains));
   }
 
   private static boolean matchesFilter(Collection<String> filter, @Nullable String value) {

@@ -34,6 +34,9 @@ public interface ChannelService {
 
   List<AlertRoute> routes();
 
+  /** Returns a warning for each name in these routes that matches nothing in the inventory. */
+  List<String> routeWarnings(List<AlertRoute> routes);
+
   /** Replaces all routes. */
   List<AlertRoute> replaceRoutes(@Nullable List<@Nullable AlertRoute> routes, Actor actor);
 

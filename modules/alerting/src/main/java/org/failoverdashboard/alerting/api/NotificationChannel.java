@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param shown the destination without secrets
  * @param lastDeliveryAt the last successful delivery; null if there was none
  * @param failures the number of consecutive failed deliveries
- * @param trouble why a pending notification failed, or which recipients were last rejected;
- *     otherwise null
+ * @param trouble why a pending notification or a test failed, or which recipients were last
+ *     rejected; otherwise null
  * @param nextTryAt the next retry; null unless the receiver is unavailable or requested a delay
  */
 public record NotificationChannel(

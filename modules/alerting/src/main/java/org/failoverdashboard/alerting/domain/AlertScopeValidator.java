@@ -2,6 +2,7 @@ package org.failoverdashboard.alerting.domain;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -11,6 +12,8 @@ import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
 
 /** Validates routes and silences. An unknown kind or channel would otherwise never match. */
@@ -60,6 +63,31 @@ public final class AlertScopeValidator {
     }
     InvalidInputException.throwIfAny(violations);
     return validatedRoutes;
+  }
+
+  /** An unknown cluster, region or tag is no violation, because it may be created later. */
+  public static List<String> warnings(
+      List<AlertRoute> routes, List<Cluster> clusters, List<Region> regions) {
+    List<String> warnings = new ArrayList<>();
+    for (int i = 0; i < routes.size(); i++) {
+      AlertScope scope = Objects.requireNonNullElse(routes.get(i).matching(), AlertScope.ALL);
+      int number = i + 1;
+      Stream.of(
+              unknown("cluster", scope.clusters(), clusters.stream().map(Cluster::name)),
+              unknown("region", scope.regions(), regions.stream().map(Region::code)),
+              unknown("tag", scope.tags(), clusters.stream().flatMap(it -> it.tags().stream())))
+          .flatMap(names -> names)
+          .forEach(name ->
+              warnings.add(
+                  "Route %d names the %s, which is not in the inventory and matches no alert. Check its spelling."
+                      .formatted(number, name)));
+    }
+    return warnings;
+  }
+
+  private static Stream<String> unknown(String noun, List<String> names, Stream<String> known) {
+    Set<String> knownNames = known.collect(Collectors.toSet());
+    return names.stream().filter(it -> !knownNames.contains(it)).map(it -> noun + " " + it);
   }
 
   /** Returns the channel names used in routes, which may include deleted channels. */

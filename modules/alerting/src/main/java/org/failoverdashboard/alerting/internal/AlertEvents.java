@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.CurrentRequest;
@@ -46,7 +47,24 @@ final class AlertEvents {
   void append(
       Connection connection, String type, Actor actor, String reason, Map<String, Object> payload)
       throws SQLException {
-    eventStore.append(connection, List.of(event(SYSTEM_STREAM, type, actor, reason, payload)));
+    append(connection, List.of(), type, actor, reason, payload);
+  }
+
+  /** Stores the event once for each cluster, because the audit log filters by stream. */
+  void append(
+      Connection connection,
+      List<String> clusters,
+      String type,
+      Actor actor,
+      String reason,
+      Map<String, Object> payload)
+      throws SQLException {
+    Stream<String> streams =
+        clusters.isEmpty()
+            ? Stream.of(SYSTEM_STREAM)
+            : clusters.stream().map(DomainEvent::clusterStream);
+    eventStore.append(
+        connection, streams.map(it -> event(it, type, actor, reason, payload)).toList());
   }
 
   private DomainEvent event(

@@ -235,9 +235,8 @@ final class StoredChannels implements ChannelService {
           });
           yield new ChannelTestResult(true, message);
         }
-        case DeliveryResult.RetryLater(String reason, Duration _) ->
-            new ChannelTestResult(false, reason);
-        case DeliveryResult.Refused(String reason) -> new ChannelTestResult(false, reason);
+        case DeliveryResult.RetryLater(String reason, Duration _) -> failedTest(channelId, reason);
+        case DeliveryResult.Refused(String reason) -> failedTest(channelId, reason);
       };
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -245,9 +244,22 @@ final class StoredChannels implements ChannelService {
     }
   }
 
+  /** The failure is not counted, because that would delay real notifications and open an alert. */
+  private ChannelTestResult failedTest(UUID channel, String reason) {
+    String sql = "update alert_channel set trouble = ? where id = ?";
+    transactions.run(
+        connection -> Sql.update(connection, sql, "The last test failed. " + reason, channel));
+    return new ChannelTestResult(false, reason);
+  }
+
   @Override
   public List<AlertRoute> routes() {
     return transactions.run(rows::routes);
+  }
+
+  @Override
+  public List<String> routeWarnings(List<AlertRoute> routes) {
+    return AlertScopeValidator.warnings(routes, inventory.clusters(), inventory.regions());
   }
 
   @Override
@@ -388,6 +400,7 @@ final class StoredChannels implements ChannelService {
       rows.saveSilence(connection, silence);
       events.append(
           connection,
+          silencedClusters(silence),
           "alert.silenced",
           actor,
           reason,
@@ -396,22 +409,30 @@ final class StoredChannels implements ChannelService {
     });
   }
 
+  /** Returns the clusters that a silence selects by name or by tag. */
+  private List<String> silencedClusters(AlertSilence silence) {
+    return inventory.clusters().stream()
+        .filter(it -> silence.matching().selects(it.name(), it.tags()))
+        .map(Cluster::name)
+        .toList();
+  }
+
   @Override
   public void endSilence(UUID id, Actor actor) {
     transactions.run(connection -> {
       Instant now = time.now();
-      int updatedRows =
-          Sql.update(
-              connection,
-              "update alert_silence set ends_at = ? where id = ? and ends_at > ?",
-              now,
-              id,
-              now);
-      if (updatedRows == 0) {
+      String sql = "update alert_silence set ends_at = ? where id = ? and ends_at > ?";
+      AlertSilence silence =
+          rows.silences(connection, now).stream()
+              .filter(it -> it.id().equals(id))
+              .findAny()
+              .orElse(null);
+      if (silence == null || Sql.update(connection, sql, now, id, now) == 0) {
         throw new NotInInventoryException("Silence " + id + " does not exist or has expired.");
       }
       events.append(
           connection,
+          silencedClusters(silence),
           "alert.silence_ended",
           actor,
           "The silence was ended and notifications resume",

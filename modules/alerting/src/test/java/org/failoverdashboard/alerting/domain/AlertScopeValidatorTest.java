@@ -8,6 +8,9 @@ import java.util.Set;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.fixtures.FixedInventory;
+import org.failoverdashboard.fixtures.Records;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.junit.jupiter.api.Test;
 
 class AlertScopeValidatorTest {
@@ -41,6 +44,35 @@ class AlertScopeValidatorTest {
                         "[1].matching.subjects",
                         "[1].channels",
                         "[1].repeat_minutes"));
+  }
+
+  @Test
+  void warnsOfEachNameThatIsNotInTheInventory() {
+    Cluster orders =
+        Records.with(
+            NotificationPlannerTest.clusterInMaintenance("orders", null),
+            Cluster::tags,
+            List.of("shop"));
+    AlertScope scope =
+        new AlertScope(
+            List.of("orders", "ordres"),
+            List.of("a", "z"),
+            List.of("shop", "shpo"),
+            List.of(),
+            List.of());
+    List<AlertRoute> routes =
+        List.of(
+            new AlertRoute(null, List.of(), true, null),
+            new AlertRoute(scope, List.of(), false, null));
+
+    assertThat(
+            AlertScopeValidator.warnings(
+                routes, List.of(orders), new FixedInventory(orders).regions()))
+        .map(it -> it.substring(0, it.indexOf(',')))
+        .containsExactly(
+            "Route 2 names the cluster ordres",
+            "Route 2 names the region z",
+            "Route 2 names the tag shpo");
   }
 
   @Test
