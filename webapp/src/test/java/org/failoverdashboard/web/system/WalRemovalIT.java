@@ -113,6 +113,36 @@ final class WalRemovalIT {
     }
   }
 
+  /** With paused replay, a standby keeps receiving WAL, but does not reconnect. */
+  @Test
+  void alertsAtOnceWhenAPausedStandbyLosesItsConnection() {
+    List<LabSpec> specs = List.of(spec("paused", "wal_keep_size", "32MB"));
+    try (LabDashboard dashboard =
+        LabDashboard.start(
+            Programs.labOptions(directory, Map.of()), specs, Programs::withoutCoolDown, time)) {
+      DashboardClient client = dashboard.client();
+      LabCluster cluster = dashboard.lab().cluster("paused");
+      SqlClient.on(cluster.nodes().getLast()).execute("select pg_wal_replay_pause()");
+      writeWal(cluster, 1);
+      assertThat(forecasts(client, cluster)).isEmpty();
+
+      primary(cluster).execute("select pg_terminate_backend(pid, 5000) from pg_stat_replication");
+      writeWal(cluster, 25);
+
+      // Another readiness check is not requested, because the forecast must not wait for one.
+      Eventually.holds(
+          "a forecast",
+          Duration.ofSeconds(10),
+          () ->
+              client
+                  .get("/api/v1/clusters/paused/readiness")
+                  .at("/wal_removal/0/state")
+                  .asText()
+                  .equals("AT_RISK"));
+      assertThat(awaitAlert(client, cluster, "wal-at-risk")).contains("wal_keep_size");
+    }
+  }
+
   private LabSpec spec(String name, String setting, String value) {
     return LabSpec.asynchronous(name, directory.resolve(name), "eu-west-1", "us-west-2")
         .with(Map.of("wal_keep_size", "8MB"))

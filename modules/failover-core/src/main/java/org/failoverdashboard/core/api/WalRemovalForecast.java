@@ -82,14 +82,15 @@ public record WalRemovalForecast(
 
   private static Optional<WalRemovalForecast> forStandby(
       StandbyRetention retention, NodeView primary, NodeView standby, Instant now) {
+    // The readiness check is older than the probes, and a small limit is reached before the next.
     boolean streaming =
-        retention.streaming()
-            || standby.state() == NodeState.STREAMING
-            || standby.state() == NodeState.LAGGING;
+        standby.state().isStreaming(standby.sender() != null)
+            || (retention.streaming() && standby.state() != NodeState.DISCONNECTED);
     if (!streaming && retention.loss() != null) {
       return Optional.of(alreadyLost(retention));
     }
-    Lsn neededLsn = streaming ? receivedLsn(standby) : retention.neededFrom();
+    Lsn neededLsn =
+        streaming || retention.streaming() ? receivedLsn(standby) : retention.neededFrom();
     if (neededLsn == null || primary.position() == null) {
       return Optional.empty();
     }

@@ -27,5 +27,14 @@ public enum NodeState {
   /** Never observed. */
   UNKNOWN,
   /** An operator has put it in maintenance. */
-  MAINTENANCE
+  MAINTENANCE;
+
+  /**
+   * Whether a standby in this state streams, however far behind.
+   *
+   * @param hasSender whether the primary lists it, which counts where maintenance hides its state
+   */
+  public boolean isStreaming(boolean hasSender) {
+    return this == STREAMING || this == LAGGING || (this == MAINTENANCE && hasSender);
+  }
 }
