@@ -30,6 +30,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.checklist.ChecklistRules.ClusterFacts;
 import org.failoverdashboard.web.checklist.ChecklistRules.InstallationFacts;
+import org.failoverdashboard.web.https.ServedCertificate;
 import org.failoverdashboard.web.live.status.InstanceStatusService;
 import org.failoverdashboard.web.metrics.FleetMetrics;
 import org.failoverdashboard.web.operations.ReadinessDetails;
@@ -65,8 +66,12 @@ public class ChecklistResource {
   private Optional<String> certificateFile;
 
   @Inject
-  @Setting.Value(Setting.KEYSTORE_FILE)
-  private Optional<String> keystoreFile;
+  @Setting.Value(Setting.HTTPS_HOST)
+  private String httpsHost;
+
+  @Inject
+  @Setting.Value(Setting.HTTPS_PORT)
+  private int httpsPort;
 
   @Inject
   @Setting.Value(Setting.NODES_TLS)
@@ -95,8 +100,7 @@ public class ChecklistResource {
       if (!item.monitorOnly()) {
         items.addAll(
             ChecklistRules.ofCluster(
-                clusterFacts(cluster, item, lastDrills.get(cluster.name())),
-                installation.isRedundant()));
+                clusterFacts(cluster, item, lastDrills.get(cluster.name())), installation));
       }
     }
     return new Checklist(items, ChecklistRules.NOT_CHECKED);
@@ -106,7 +110,8 @@ public class ChecklistResource {
     return new InstallationFacts(
         group.status().orElse(null),
         (int) instances.now().stream().filter(it -> !it.lost()).count(),
-        certificateFile.isPresent() || keystoreFile.isPresent(),
+        ServedCertificate.fetch(httpsHost, httpsPort).orElse(null),
+        certificateFile.isPresent(),
         nodesTls,
         publicUrl.isPresent(),
         users.all().stream().anyMatch(it -> !it.name().equals("admin") && !it.disabled()),

@@ -13,9 +13,13 @@ import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.failover.api.FailureScope;
 import org.failoverdashboard.web.checklist.ChecklistRules.ClusterFacts;
 import org.failoverdashboard.web.checklist.ChecklistRules.InstallationFacts;
+import org.failoverdashboard.web.https.ServedCertificate;
 import org.failoverdashboard.web.operations.FailureCoverage;
 import org.failoverdashboard.web.operations.ReadinessResource.ReadinessItem;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ChecklistRulesTest {
   private static final Instant NOW = Instant.parse("2030-01-10T00:00:00Z");
@@ -25,13 +29,72 @@ class ChecklistRulesTest {
 
   @Test
   void newInstallationHasEveryItemOpenWithAFix() {
-    InstallationFacts facts =
-        new InstallationFacts(
-            null, 1, false, "prefer", false, false, List.of(), List.of(), null, null);
+    assertThat(ChecklistRules.ofInstallation(installation(1, null, false), NOW))
+        .allMatch(it -> !it.done() && it.fix() != null)
+        .extracting(ChecklistItem::id)
+        .containsExactly(
+            "redundancy",
+            "https",
+            "node-tls",
+            "public-url",
+            "notifications",
+            "backup",
+            "accounts",
+            "prometheus");
+  }
 
-    assertThat(ChecklistRules.ofInstallation(facts, NOW))
-        .hasSize(8)
-        .allMatch(it -> !it.done() && it.fix() != null);
+  @ParameterizedTest
+  @CsvSource({
+    "false, false, 1, true, your certificate",
+    "true, true, 1, true, your certificate",
+    "true, false, 1, false, self-signed",
+    "false, true, -1, false, not valid now",
+    "false, true, 99, false, not valid now"
+  })
+  void httpsNeedsAValidCertificateThatWasNotGenerated(
+      boolean selfSigned, boolean configured, int daysLeft, boolean done, String finding) {
+    Instant until = NOW.plus(Duration.ofDays(daysLeft));
+    ServedCertificate served =
+        new ServedCertificate("CN=ca", selfSigned, until.minus(Duration.ofDays(90)), until);
+
+    ChecklistItem item =
+        ChecklistRules.ofInstallation(installation(1, served, configured), NOW).get(1);
+
+    assertThat(item.done()).isEqualTo(done);
+    assertThat(item.finding())
+        .contains(finding, "CN=ca", "until " + until.toString().substring(0, 10));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 1, true",
+    "2, 1, false",
+    "2, 2, true",
+    "1, 3, false",
+    "2, 3, true",
+    "4, 3, false"
+  })
+  void quorumMustBePossibleAndLetNoneOfThreeDecideAlone(int votes, int instances, boolean done) {
+    assertThat(ChecklistRules.ofCluster(cluster(true, votes), installation(instances, null, false)))
+        .allMatch(it -> it.done() == (done || !it.id().equals("quorum")))
+        .extracting(ChecklistItem::id)
+        .containsExactly("protection", "quorum", "clients", "wal-archive", "drill");
+  }
+
+  private static InstallationFacts installation(
+      int instances, @Nullable ServedCertificate served, boolean configured) {
+    return new InstallationFacts(
+        null,
+        instances,
+        served,
+        configured,
+        "prefer",
+        false,
+        false,
+        List.of(),
+        List.of(),
+        null,
+        null);
   }
 
   @Test
@@ -47,8 +110,7 @@ class ChecklistRulesTest {
 
   @Test
   void readyClusterIsOpenIfALostHostNeedsAnOperator() {
-    assertThat(ChecklistRules.ofCluster(cluster(true, 2), true)).allMatch(ChecklistItem::done);
-    assertThat(ChecklistRules.ofCluster(cluster(false, 1), true))
+    assertThat(ChecklistRules.ofCluster(cluster(false, 1), installation(3, null, false)))
         .filteredOn(it -> !it.done())
         .extracting(ChecklistItem::finding)
         .containsExactly(
@@ -60,7 +122,17 @@ class ChecklistRulesTest {
     GroupStatus group = new GroupStatus(NOW, true, "", warnings, 1, 15, List.of(), true);
     InstallationFacts facts =
         new InstallationFacts(
-            group, 3, true, "verify-full", true, true, List.of(CHANNEL), untested, NOW, backup);
+            group,
+            3,
+            new ServedCertificate("CN=ca", false, NOW, NOW),
+            true,
+            "verify-full",
+            true,
+            true,
+            List.of(CHANNEL),
+            untested,
+            NOW,
+            backup);
     return ChecklistRules.ofInstallation(facts, NOW).stream()
         .filter(it -> !it.done())
         .map(ChecklistItem::id)

@@ -195,6 +195,8 @@ final class EncryptedIT {
     installation.installCertificate(next);
 
     Eventually.holds("the next certificate", () -> servedSubject().contains("CN=second"));
+    assertThat(ServedCertificate.fetch("*", installation.server().httpsPort()))
+        .hasValueSatisfying(it -> assertThat(it.selfSigned()).isFalse());
     assertThat(httpsGet("/login.xhtml").statusCode()).isEqualTo(200);
     assertThat(installation.server().liberty().pid()).isEqualTo(pid);
   }
