@@ -21,7 +21,6 @@ public final class CommandRunner {
 
   public static final String CANCELED = "was canceled";
 
-  private static final String TIMED_OUT = "timed out after ";
   private static final int MAX_SUMMARY_LENGTH = 200;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
@@ -36,14 +35,19 @@ public final class CommandRunner {
    * @param outcome a verb phrase, such as "timed out"
    */
   public record Result(
-      @Nullable Integer exitCode, String outcome, Duration duration, String output) {
+      @Nullable Integer exitCode,
+      String outcome,
+      Duration duration,
+      String output,
+      boolean timedOut) {
+
+    /** Creates the result of a command that did not time out. */
+    public Result(@Nullable Integer exitCode, String outcome, Duration duration, String output) {
+      this(exitCode, outcome, duration, output, false);
+    }
 
     public boolean succeeded() {
       return exitCode != null && exitCode == 0;
-    }
-
-    public boolean timedOut() {
-      return outcome.startsWith(TIMED_OUT);
     }
 
     /** Returns the outcome, and the last output line of a failure. */
@@ -100,9 +104,9 @@ public final class CommandRunner {
     try {
       return shouldContinue.getAsBoolean()
           ? awaitExit(builder.start(), input, timeout, shouldContinue)
-          : buildResult(null, CANCELED);
+          : buildResult(null, CANCELED, false);
     } catch (IOException e) {
-      return buildResult(null, "could not be run: " + e.getMessage());
+      return buildResult(null, "could not be run: " + e.getMessage(), false);
     }
   }
 
@@ -120,14 +124,14 @@ public final class CommandRunner {
       while (!process.waitFor(POLL_INTERVAL)) {
         readOutput(process.getInputStream());
         if (!shouldContinue.getAsBoolean()) {
-          return buildResult(null, CANCELED);
+          return buildResult(null, CANCELED, false);
         }
         if (time.nanoTime() - startedNanos >= timeout.toNanos()) {
-          return buildResult(null, TIMED_OUT + UnitFormat.time(timeout));
+          return buildResult(null, "timed out after " + UnitFormat.time(timeout), true);
         }
       }
       readOutput(process.getInputStream());
-      return buildResult(process.exitValue(), "exited with code " + process.exitValue());
+      return buildResult(process.exitValue(), "exited with code " + process.exitValue(), false);
     } finally {
       if (process.isAlive()) {
         stopProcessTree(process);
@@ -146,12 +150,16 @@ public final class CommandRunner {
             combined, Math.max(0, combined.length - MAX_OUTPUT_BYTES), combined.length);
   }
 
-  private Result buildResult(@Nullable Integer exitCode, String outcome) {
+  private Result buildResult(@Nullable Integer exitCode, String outcome, boolean timedOut) {
     // PostgreSQL cannot store NUL, and other control characters would garble logs.
     String output =
         new String(outputTail, StandardCharsets.UTF_8).replaceAll("[\\p{Cntrl}&&[^\n\t]]", "");
     return new Result(
-        exitCode, outcome, Duration.ofNanos(time.nanoTime() - startedNanos), output.strip());
+        exitCode,
+        outcome,
+        Duration.ofNanos(time.nanoTime() - startedNanos),
+        output.strip(),
+        timedOut);
   }
 
   /** Also stops the children, which could otherwise act after the failover has ended. */

@@ -69,7 +69,8 @@ class HostCheckReportTest {
   void slowCheckIsUnverifiedAndBlocksNoJob() {
     assertThat(
             report.parseChecks(
-                new CommandRunner.Result(null, "timed out after 12 s", Duration.ZERO, ""), ""))
+                new CommandRunner.Result(null, "timed out after 12 s", Duration.ZERO, "", true),
+                ""))
         .isEqualTo(parseChecks(255, "Connection timed out during banner exchange"))
         .singleElement()
         .matches(it -> it.status() == Status.UNVERIFIED && !it.blocksJob("b"));
