@@ -37,17 +37,23 @@ public final class LagOnsetFinder {
     Instant spanEnd = now;
     Duration searchSpan = INITIAL_SPAN;
     Instant onsetAt = null;
+    boolean beganEarlier = true;
     while (spanEnd.isAfter(oldest)) {
       Instant from = spanEnd.minus(searchSpan).truncatedTo(ChronoUnit.MINUTES);
       int points = Math.toIntExact(Math.ceilDiv(Duration.between(from, spanEnd).toSeconds(), 60));
-      for (Point minutePoint : minutes.between(from, spanEnd, Math.max(1, points)).reversed()) {
+      // Whole minutes, because shorter steps would start up to a minute before the lag.
+      Instant to = from.plus(Duration.ofMinutes(points));
+      for (Point minutePoint : minutes.between(from, to, points).reversed()) {
         if (onsetAt == null && minutePoint.at().isBefore(now.minus(RECENT_WINDOW))) {
           return Optional.empty();
         }
         if (isWithinLagLimit(minutePoint, limit)) {
           return Optional.ofNullable(onsetAt).map(onset -> new LagOnset(onset, false));
         }
-        onsetAt = minutePoint.lagMs() == null ? onsetAt : minutePoint.at();
+        if (minutePoint.lagMs() != null) {
+          onsetAt = minutePoint.at();
+          beganEarlier = minutePoint.lagMs().min() > limit.toMillis();
+        }
       }
       if (onsetAt == null) {
         return Optional.empty();
@@ -55,7 +61,7 @@ public final class LagOnsetFinder {
       spanEnd = from;
       searchSpan = SUBSEQUENT_SPAN;
     }
-    return Optional.ofNullable(onsetAt).map(onset -> new LagOnset(onset, true));
+    return onsetAt == null ? Optional.empty() : Optional.of(new LagOnset(onsetAt, beganEarlier));
   }
 
   private static boolean isWithinLagLimit(Point minutePoint, Duration limit) {

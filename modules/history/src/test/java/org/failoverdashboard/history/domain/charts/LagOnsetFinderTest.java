@@ -62,6 +62,20 @@ class LagOnsetFinderTest {
     assertThat(findOnset()).contains(new LagOnset(minutesAgo(60 * 24 * 10), true));
   }
 
+  @Test
+  void lagThatBeganInTheFirstSampledMinuteHasAKnownOnset() {
+    Point rising =
+        new Point(minutesAgo(1), 60, 1, null, new Band(0, 1, 20_000, 1), null, null, null);
+    LagOnsetFinder.Minutes minutes =
+        (from, to, points) -> {
+          assertThat(Duration.between(from, to)).hasMinutes(points);
+          return to.isAfter(NOW) ? List.of(rising) : List.of();
+        };
+
+    assertThat(LagOnsetFinder.of(minutes, NOW, NOW.minus(Duration.ofDays(1)), LAG_THRESHOLD))
+        .contains(new LagOnset(minutesAgo(1), false));
+  }
+
   private Optional<LagOnset> findOnset() {
     return LagOnsetFinder.of(
         (from, to, _) ->
@@ -75,7 +89,7 @@ class LagOnsetFinderTest {
   }
 
   private static Point point(Instant time, @Nullable Double delay) {
-    Band band = delay == null ? null : new Band(0, delay, delay, delay);
+    Band band = delay == null ? null : new Band(delay, delay, delay, delay);
     return new Point(time, 60, 1, null, band, null, null, null);
   }
 
