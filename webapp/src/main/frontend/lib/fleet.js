@@ -40,7 +40,7 @@ function regionLook(nodes) {
 /** A running primary counts as unhealthy if clients cannot write, but not because of a standby elsewhere. */
 function lookThere({ node, cluster }) {
   const own = nodeLook(node.state);
-  const look = own.tone === "primary" && cluster.diagnosis.kind !== "DEGRADED" ? worst([own, diagnosisLook(cluster.diagnosis.kind)]) : own;
+  const look = node.state === "PRIMARY" && cluster.diagnosis.kind !== "DEGRADED" ? worst([own, diagnosisLook(cluster.diagnosis.kind)]) : own;
   const regions = cluster.degradation?.location.regions;
   return regions?.length === 1 && regions[0] === node.region ? worst([NETWORK_DEGRADED, look]) : look;
 }

@@ -52,6 +52,7 @@ export function outageMs(incident) {
 export function outage(incident, now) {
   const { client_outage_ms: clientMs, rto_ms: rtoMs, ended_at: endedAt } = incident;
   const { starts, count, earlierMs } = periodsOf(incident);
+  if (incident.false_alarm) return "None. The primary kept running.";
   if (starts.length === 0 && rtoMs === null) return "None. Writes were not stopped.";
   const periods = count > 1 ? `, in ${count} periods` : "";
   if (clientMs > 0) return `${millis(outageMs(incident))} until the client address accepted writes again${periods}.`;
@@ -83,8 +84,11 @@ export function loss({ new_primary: promoted, rpo_bytes: missing, loss_excluded:
 /** Returns the latest report on who has returned. The events are sorted newest first. */
 export const dependentReport = (events) => events.find(({ type }) => type === "cluster.dependents_checked");
 
-/** @param problem the cluster's most urgent problem, if the incident awaits its recovery */
-export function nextAction(incident, now, dependents = [], problem = null) {
+/**
+ * Returns null if the next action is to fix the cluster's problem.
+ * @param problem whether the incident awaits the recovery from such a problem
+ */
+export function nextAction(incident, now, dependents = [], problem = false) {
   const delay = actsIn(incident, now);
   if (running(incident) && delay !== null) return `None. The failover starts in ${duration(delay)}, unless the primary returns.`;
   if (waits(incident, now)) return `An operator must act: ${ended(incident.phases.at(-1).reason)}`;
@@ -98,5 +102,5 @@ export function nextAction(incident, now, dependents = [], problem = null) {
   if (outcomes.has("NOT_RETURNED")) return "Check the dependents that have not returned. A finished batch job needs no action.";
   if (outcomes.has("WAITING") && !incident.awaiting_protection) return "Check that the remaining dependents return.";
   if (!incident.awaiting_protection) return "None.";
-  return problem ? [problem.cause && ended(problem.cause), problem.advice].filter(Boolean).join(" ") : "None yet. The cluster is recovering.";
+  return problem ? null : "None yet. The cluster is recovering.";
 }

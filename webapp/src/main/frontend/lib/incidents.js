@@ -10,9 +10,6 @@ export const isOpen = (incident) => running(incident) || incident.awaiting_prote
 
 export const KINDS = { FAILOVER: "Failover", STALL: "Write stall", SWITCHOVER: "Switchover", DRILL: "Drill", DEGRADATION: "Degradation" };
 
-/** The server recommends it only if commits suffer and it would help. */
-export const recommendsEvacuation = ({ action }) => action.startsWith("Evacuate");
-
 /** Returns why a degradation ended without a measured recovery; otherwise null. */
 export function unrecoveredReason({ phases }) {
   const reason = phases.find(({ phase }) => phase === "CLOSED")?.reason;
@@ -20,7 +17,10 @@ export function unrecoveredReason({ phases }) {
 }
 
 /** Names an incident's kind. An unavailable primary is called a failover only once a standby was promoted. */
-export const kindLabel = ({ kind, new_primary: promoted }) => (kind === "FAILOVER" && !promoted ? "Primary unavailable" : KINDS[kind] ?? kind);
+export function kindLabel({ kind, new_primary: promoted, false_alarm: falseAlarm }) {
+  if (kind !== "FAILOVER" || promoted) return KINDS[kind] ?? kind;
+  return falseAlarm ? "False alarm" : "Primary unavailable";
+}
 
 /** A failure that is still unconfirmed after this long needs an operator. */
 const PROVED_WITHIN_MS = 60_000;
@@ -80,27 +80,18 @@ export function begunSince(before, now) {
 /** Keeps the newest incidents and all open ones. */
 export const remembered = (newestFirst, most) => newestFirst.filter((incident, at) => at < most || isOpen(incident));
 
-/**
- * Returns an incident's headline.
- * @param clusters current cluster states; a primary that is only unreachable or out of connections is not called
- * failed
- */
-export function headline(incident, clusters = []) {
-  const { cluster, kind, state, old_primary: from, new_primary: to } = incident;
-  if (incident.degradation) return `${locationLabel(incident.degradation.location)} ${running(incident) ? "is" : "was"} degraded`;
-  if (to && from && to !== from) return `${cluster}: ${from} → ${to}`;
-  if (kind === "DRILL") return `${cluster}: drill switchover from ${from}`;
-  if (kind === "SWITCHOVER") return `${cluster}: switchover from ${from}`;
-  if (!from) return cluster;
-  const gone = running(incident) && clusters.some(({ name, diagnosis }) => name === cluster && diagnosis.kind.startsWith("PRIMARY_"));
-  if (kind === "STALL" && !gone) return `${cluster}: writes ${state === "RECOVERED" ? "were" : "are"} stalled on ${from}`;
-  if (state !== "RECOVERED" && isLost(incident, clusters)) return `${cluster}: primary ${from} failed`;
-  return `${cluster}: primary ${from} ${running(incident) ? "is unavailable to this instance" : "was suspected of failure"}`;
-}
+export const headline = (incident) =>
+  incident.degradation ? `${locationLabel(incident.degradation.location)} ${running(incident) ? "is" : "was"} degraded` : `${incident.cluster}: ${course(incident)}`;
 
-/** A blocked incident does not always mean that the primary is down. */
-function isLost({ cluster, phases }, clusters) {
-  const reached = (wanted) => phases.some(({ phase }) => phase === wanted);
-  const seen = clusters.find(({ name }) => name === cluster)?.diagnosis.kind ?? "PRIMARY_DEAD";
-  return reached("CONFIRMED") || (reached("BLOCKED") && seen === "PRIMARY_DEAD");
+/** Says what happened to a cluster's primary. The incident report uses the same words. */
+export function course(incident) {
+  const { kind, state, old_primary: from, new_primary: to } = incident;
+  if (!from) return to ? `no primary → ${to}` : "no primary";
+  if (to && to !== from) return `${from} → ${to}`;
+  if (incident.planned) return `switchover from ${from}`;
+  if (kind === "DRILL") return `simulated failure of primary ${from}`;
+  if (incident.false_alarm) return `primary ${from} was suspected of failure, but kept running`;
+  if (incident.cause) return `primary ${from} failed${state === "RECOVERED" ? " and recovered" : ""}`;
+  if (kind === "STALL") return `writes ${running(incident) ? "are" : "were"} stalled on ${from}`;
+  return `primary ${from} ${running(incident) ? "is" : "was"} unavailable to this instance`;
 }

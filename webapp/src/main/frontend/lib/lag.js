@@ -1,5 +1,6 @@
 // Describes a standby's lag from the server's analysis. Pure.
-import { bytes, duration } from "./format.js";
+import { bytes, duration, moment } from "./format.js";
+import { nodeLook } from "./words.js";
 
 /** The stages that WAL passes through, in order. */
 export const STAGES = [
@@ -27,4 +28,26 @@ export const walRemovalIsUrgent = ({ state, remaining_ms: ms }) => state !== "RE
 export function lagStatement({ cause, blockers = [] }) {
   if (cause === "REPLAY_PAUSED") return "SELECT pg_wal_replay_resume();";
   return blockers.map(({ pid }) => `SELECT pg_terminate_backend(${pid});`).join("\n") || null;
+}
+
+/**
+ * Describes the current lag of standbys. Their live state decides, because the stored samples are older.
+ * @param standbys each with the `onset` of its lag, if that is stored yet
+ * @returns [{ text, warns }]
+ */
+export function lagSentences(standbys, now) {
+  const lags = ({ state, streaming, lag_analysis: analysis }) => state === "LAGGING" || (streaming && Boolean(analysis));
+  const lagging = standbys.filter(lags).map(({ name, state, onset }) => {
+    if (!onset || state !== "LAGGING") return `${name} is lagging.`;
+    // The start is known only to the minute.
+    const minutes = Math.floor((now - Date.parse(onset.since)) / 60_000);
+    const lasted = minutes > 1 ? ` (about ${duration(minutes * 60_000).replace(/ 0 s$/, "")})` : "";
+    return `${name} has been lagging since ${onset.at_least ? "before " : ""}${moment(onset.since, now).slice(0, -3)}${lasted}, more than ${duration(onset.limit)} behind.`;
+  });
+  const absent = standbys.filter(({ streaming }) => !streaming).map(({ name, state }) => `${name} (${nodeLook(state).word})`);
+  return [
+    ...lagging.map((text) => ({ text, warns: true })),
+    absent.length > 0 && { text: `Not seen streaming: ${absent.join(", ")}.`, warns: true },
+    lagging.length === 0 && standbys.some(({ state }) => state === "STREAMING") && { text: "The streaming standbys shown here are not lagging.", warns: false },
+  ].filter(Boolean);
 }

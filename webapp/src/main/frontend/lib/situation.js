@@ -3,7 +3,7 @@
 
 import { firstDeed } from "./deeds.js";
 import { bytes, plural } from "./format.js";
-import { isOpen, recommendsEvacuation } from "./incidents.js";
+import { isOpen } from "./incidents.js";
 import { lagAmount, lagLook, lagNeedsAttention, lagStatement, walRemovalIsUrgent, walRemovalOf } from "./lag.js";
 import { maintained } from "./nodes.js";
 import { clusterTone, diagnosisLook, NETWORK_DEGRADED, nodeLook } from "./words.js";
@@ -143,9 +143,9 @@ function fromFinding(finding, word) {
   };
 }
 
-function fromDegradation({ degradation: { location, cause, effect, action }, primary, nodes }) {
+function fromDegradation({ degradation: { location, cause, effect, action, evacuate: recommended }, primary, nodes }) {
   const [region] = location.regions;
-  const evacuate = recommendsEvacuation({ action }) && nodes.some((node) => node.name === primary && node.region === region);
+  const evacuate = recommended && nodes.some((node) => node.name === primary && node.region === region);
   return { key: "degradation", look: NETWORK_DEGRADED, cause, forecast: effect, advice: action, action: evacuate ? { evacuate: region, word: `Evacuate ${region} …` } : SHOW_REPLICATION };
 }
 

@@ -141,11 +141,11 @@ export const incidentLook = (incident, now) => incidentLooks(incident, now)[0];
 
 /** A switchover is not a failure, and a temporary block needs no operator. */
 function stateLook(incident, now) {
-  const { state, kind } = incident;
+  const { state, planned } = incident;
   if (incident.merged) return { word: "Merged", icon: "empty", tone: "idle" };
   if (incident.degradation && state === "RUNNING") return { word: "Active", icon: "warning", tone: "warning" };
   if (incident.degradation && state === "CLOSED") return { word: "No recovery measured", icon: "unknown", tone: "warning" };
-  if (kind === "SWITCHOVER" && state === "RUNNING") return { word: "Switching over", icon: "starting", tone: "primary" };
+  if (planned && state === "RUNNING") return { word: "Switching over", icon: "starting", tone: "primary" };
   const left = actsIn(incident, now);
   const word = left === 0 ? "Failover starting" : `Automatic failover in ${duration(Math.ceil(left / 1000) * 1000)}`;
   if (left !== null) return { word, icon: "starting", tone: "failed" };

@@ -61,7 +61,7 @@ const TABS = {
       const { item, error, ageMs } = assessment.current(cluster, isFrozen());
       show(place("verdict"), !item && placeholder(error), verdict(name, item, ageMs, problemsOf(cluster, item, state.incidents, jobs.latest)));
       const incident = state.incidents.find((each) => each.cluster === name && isOpen(each));
-      show(place("open-incident"), incident && incidentLine(incident, state, now));
+      show(place("open-incident"), incident && incidentLine(incident, now));
     };
   },
 
@@ -95,7 +95,7 @@ const TABS = {
   history() {
     const stored = past ? null : new Past(`cluster:${name}`, soon);
     return ({ state, now }) => {
-      incidentList(place("recent"), state.incidents.filter(({ cluster }) => cluster === name), state.clusters, now, "None of the latest incidents concerns this cluster.");
+      incidentList(place("recent"), state.incidents.filter(({ cluster }) => cluster === name), now, "None of the latest incidents concerns this cluster.");
       feed(place("events"), stored ? stored.merged(state.events) : state.events.filter(({ stream }) => stream === `cluster:${name}`), now, true);
     };
   },

@@ -3,7 +3,7 @@
 import { isFrozen, soon, start } from "../frame/frame.js";
 import { Assessment } from "../lib/assessment.js";
 import { h, place, show } from "../lib/dom.js";
-import { duration, moment, time } from "../lib/format.js";
+import { duration, ended, moment, time } from "../lib/format.js";
 import { Gone } from "../lib/gone.js";
 import { badge } from "../lib/icons.js";
 import { cause, dependentReport, loss, nextAction, outage, replayWait, takeover } from "../lib/incident-summary.js";
@@ -48,7 +48,7 @@ function draw(state, now) {
   gone.look([incident], state.incidents);
   past ??= Past.of(incident, MARGIN_MS, soon);
   const lasting = (incident.ended_at ? Date.parse(incident.ended_at) : now) - Date.parse(incident.started_at);
-  show(place("headline"), headline(incident, state.clusters));
+  show(place("headline"), headline(incident));
   show(place("badges"), incidentLooks(incident, now).map((look) => badge(look)));
   show(place("when"), h("b", { "data-key": "kind" }, kindLabel(incident)), " · ", subjectLinks(incident), " · started ", time(incident.started_at, now, true), !isOpen(incident) && [" · ended ", time(incident.ended_at, now, true)]);
   show(place("acts"), acts(incident, state, now), hands(incident));
@@ -103,14 +103,15 @@ function summary(incident, events, reports, problem, now) {
   const { merged } = incident;
   if (merged) return [line("Evidence only", `This record is not counted, because ${merged.reason}. `, merged.into && h("a", { href: incidentPath(merged.into) }, "Open that incident"))];
   const dependents = dependentReport(events);
-  const next = nextAction(incident, now, dependents?.payload.dependents, problem);
+  const own = nextAction(incident, now, dependents?.payload.dependents, Boolean(problem));
+  const next = own ?? [problem.cause && ended(problem.cause), problem.advice].filter(Boolean).join(" ");
   return [
     line("Outage", h("b", null, outage(incident, now)), takeover(events), dependents?.payload.dependents.some(({ outcome }) => outcome !== "RETURNED") && " That does not cover the unconfirmed dependents."),
     line("Cause", cause(incident, events)),
     ...(dependents ? [line("Dependents", `${dependents.reason}.`)] : []),
     ...(incident.replay_wait ? [line("Wait for replay", replayWait(incident.replay_wait))] : []),
     line("Lost transactions", loss(incident, reports)),
-    line("Next action", h("b", null, next), problem?.action && next.endsWith(problem.advice) && [" ", actionLink(incident.cluster, problem.action)]),
+    line("Next action", h("b", null, next), !own && problem.action && [" ", actionLink(incident.cluster, problem.action)]),
   ];
 }
 

@@ -94,7 +94,7 @@ function drawDetails(seen, state, now) {
   const { events, incidents } = filter.active ? within(seen, state) : state;
   network?.draw((code) => !filter.active || seen.regions.some(({ region }) => region.code === code), now);
   feed(place("events"), events, now, false, nothing("event", state.events));
-  incidentList(place("recent"), incidents.slice(0, 8), state.clusters, now, nothing("incident", state.incidents));
+  incidentList(place("recent"), incidents.slice(0, 8), now, nothing("incident", state.incidents));
   show(place("observers"), watchers(state, now));
 }
 

@@ -4,7 +4,7 @@ import { deeds, firstDeed } from "../lib/deeds.js";
 import { h, on } from "../lib/dom.js";
 import { duration, millis, plural, time } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
-import { actsIn, headline, kindLabel, KINDS, replayProgress, rpo, running, unrecoveredReason, urgentFirst, waits } from "../lib/incidents.js";
+import { actsIn, course, headline, kindLabel, KINDS, replayProgress, rpo, running, unrecoveredReason, urgentFirst, waits } from "../lib/incidents.js";
 import { outageMs } from "../lib/incident-summary.js";
 import { ask, clusterPath, incidentPath, path } from "../lib/links.js";
 import { mayAct } from "../lib/rights.js";
@@ -12,7 +12,7 @@ import { incidentLook, phaseWord } from "../lib/words.js";
 import { evacuationOffer, latestDegradation } from "./degradation.js";
 import { phases } from "./phases.js";
 
-/** How long an ended incident stays visible. False alarms disappear immediately. */
+/** How long an ended incident stays visible. One that ended by itself disappears immediately. */
 const LINGER_MS = 120_000;
 /** Maximum number of banners. Less urgent incidents are counted. */
 const MOST = 5;
@@ -34,8 +34,8 @@ export function elsewhere(cluster, { incidents }, now) {
 }
 
 /** Renders an open incident below its cluster's verdict, which already gives the cause and the action. */
-export const incidentLine = (incident, { clusters }, now) => [
-  h("a", { href: incidentPath(incident.id) }, `Open incident: ${headline(incident, clusters).replace(`${incident.cluster}: `, "")}`),
+export const incidentLine = (incident, now) => [
+  h("a", { href: incidentPath(incident.id) }, `Open incident: ${incident.degradation ? headline(incident) : course(incident)}`),
   h("span", { class: "quiet" }, "started ", time(incident.started_at, now)),
   ...hands(incident),
 ];
@@ -95,7 +95,7 @@ function banner(incident, state, now, whole) {
       "header",
       null,
       badge(look),
-      h("h2", null, h("a", { href: incidentPath(incident.id) }, headline(incident, state.clusters))),
+      h("h2", null, h("a", { href: incidentPath(incident.id) }, headline(incident))),
       h("span", { class: "quiet when" }, `${kindLabel(incident)}, started `, time(incident.started_at, now)),
       !whole && last && running(incident) && h("span", { class: "at" }, phaseWord(last.phase), h("span", { class: "quiet" }, ` after ${duration(last.elapsed_ms)}`)),
       figures(incident),

@@ -48,7 +48,7 @@ export function nodeActions(cluster, node) {
 /** Lists the standby clusters that could take over. The dry run shows whether one belongs to this cluster. */
 function standbyClusters({ cluster, definition, state }) {
   if (!definition?.patroni && !definition?.cloudnativepg) return [];
-  const isStandby = ({ nodes }) => nodes.some((node) => node.state === "STREAMING") && !nodes.some((node) => WRITERS.has(node.state));
+  const isStandby = ({ nodes }) => nodes.some((node) => node.streaming) && !nodes.some((node) => WRITERS.has(node.state));
   return state.clusters.filter((other) => other.name !== cluster.name && isStandby(other) && mayAct(other.name)).map(({ name }) => name);
 }
 

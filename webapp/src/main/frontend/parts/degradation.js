@@ -2,7 +2,7 @@
 
 import { h } from "../lib/dom.js";
 import { duration } from "../lib/format.js";
-import { locationLabel, recommendsEvacuation, running } from "../lib/incidents.js";
+import { locationLabel, running } from "../lib/incidents.js";
 import { ask, clusterPath, regionPath } from "../lib/links.js";
 import { asOf } from "../lib/past.js";
 import { mayAct } from "../lib/rights.js";
@@ -27,7 +27,7 @@ export const subjectLinks = ({ cluster, degradation }) =>
 export function evacuationOffer(incident, clusters) {
   const { regions: [code] } = incident.degradation.location;
   const hasPrimaries = clusters.some(({ primary, nodes }) => nodes.some(({ name, region }) => name === primary && region === code));
-  if (!recommendsEvacuation(latestDegradation(incident, clusters)) || !running(incident) || !hasPrimaries || !mayAct() || asOf()) return [];
+  if (!latestDegradation(incident, clusters).evacuate || !running(incident) || !hasPrimaries || !mayAct() || asOf()) return [];
   return [
     h("a", { class: "button strong", href: `${regionPath(code)}?do=evacuate`, "data-key": "evacuate" }, `Evacuate ${code} …`),
     h("span", { class: "quiet", "data-key": "pause" }, expectedPause(code)),

@@ -4,7 +4,7 @@ import { h } from "../lib/dom.js";
 import { bytes, duration } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { clusterPath } from "../lib/links.js";
-import { clusterTone, NETWORK_DEGRADED, nodeLook, PAUSED, serviceLook } from "../lib/words.js";
+import { clusterTone, NETWORK_DEGRADED, PAUSED, serviceLook } from "../lib/words.js";
 import { tags } from "./tags.js";
 import { protectionLook } from "./verdict.js";
 
@@ -33,7 +33,7 @@ const note = ({ word }) => h("span", { class: "quiet" }, word);
 
 function streaming(standbys) {
   if (standbys.length === 0) return "none";
-  const good = standbys.filter(({ state }) => nodeLook(state).tone === "good").length;
+  const good = standbys.filter((node) => node.streaming).length;
   return good === standbys.length ? `${good} streaming` : h("b", { class: "doubt" }, `${good} of ${standbys.length} streaming`);
 }
 

@@ -8,17 +8,17 @@ import { incidentPath } from "../lib/links.js";
 import { incidentLook } from "../lib/words.js";
 import { figures } from "./banners.js";
 
-export function incidentList(holder, incidents, clusters, now, emptyText = "No incidents yet. Failovers appear here with their outage and data loss.") {
+export function incidentList(holder, incidents, now, emptyText = "No incidents yet. Failovers appear here with their outage and data loss.") {
   if (incidents.length === 0) {
     showList(holder, [emptyText], String, String, (text) => h("li", { class: "nothing" }, text));
     return;
   }
   const today = calendar(now);
-  showList(holder, incidents, ({ id }) => id, (incident) => [incident, today, incidentLook(incident, now).word, headline(incident, clusters)], (incident) =>
+  showList(holder, incidents, ({ id }) => id, (incident) => [incident, today, incidentLook(incident, now).word, headline(incident)], (incident) =>
     h(
       "li",
       { "data-incident": incident.state },
       h("span", { class: "row" }, badge(incidentLook(incident, now)), h("span", null, kindLabel(incident)), h("span", { class: "quiet" }, time(incident.started_at, now)), figures(incident)),
-      h("a", { href: incidentPath(incident.id) }, headline(incident, clusters)),
+      h("a", { href: incidentPath(incident.id) }, headline(incident)),
     ));
 }

@@ -5,6 +5,7 @@ import { annotationLook } from "../lib/annotations.js";
 import { onTheme } from "../lib/colours.js";
 import { h, on, show } from "../lib/dom.js";
 import { bytes, clock, day, duration, field, moment, stamp, time } from "../lib/format.js";
+import { lagSentences } from "../lib/lag.js";
 import { ask, incidentPath } from "../lib/links.js";
 import { written as typed } from "../lib/past.js";
 import { asked, columns, longest, named, RANGES, shifted, written, zoomed } from "../lib/ranges.js";
@@ -50,8 +51,8 @@ export class RangeCharts {
   #found = null;
   #names = [];
   #known = "";
-  /** The live state shows a new lag before the stored samples do. */
-  #anyLagging = false;
+  /** False until the samples and annotations of the selected range have arrived. */
+  #loaded = false;
   #refused = null;
   #timer = null;
   #turn = 0;
@@ -96,12 +97,12 @@ export class RangeCharts {
   /** Reloads if the displayed or comparable nodes changed. */
   draw(clusters) {
     if (this.#live) this.#reloadAfterChange(clusters);
-    const own = new Set(this.#own().map(({ cluster, node }) => `${cluster}/${node}`));
-    this.#anyLagging = clusters.some(({ name, nodes }) => nodes.some((node) => (node.state === "LAGGING" || node.lag_analysis) && own.has(`${name}/${node.name}`)));
-    const known = JSON.stringify([this.#own(), this.#anyLagging, clusters.map(({ name, nodes }) => [name, nodes.length])]);
+    this.clusters = clusters;
+    const states = this.#standbys.map(({ state, streaming, lag_analysis: analysis }) => [state, streaming, Boolean(analysis)]);
+    const known = JSON.stringify([this.#own(), states, clusters.map(({ name, nodes }) => [name, nodes.length])]);
     if (known === this.#known) return;
     this.#known = known;
-    this.clusters = clusters;
+    this.#draw();
     this.#load();
   }
 
@@ -123,6 +124,7 @@ export class RangeCharts {
 
   #read() {
     this.#range = asked(location.search, this.#now()) ?? (this.#live ? null : named("hour", this.#now()));
+    this.#loaded = false;
     this.#onRange(this.#range);
     // Updates the controls without waiting for the samples.
     this.#draw();
@@ -182,6 +184,16 @@ export class RangeCharts {
     return [...once.values()];
   }
 
+  /** The live state of the standbys that have a line. */
+  get #standbys() {
+    return this.#shown.slice(0, MOST_LINES).flatMap(({ cluster, node }) => {
+      const { nodes = [], primary } = this.clusters?.find(({ name }) => name === cluster) ?? {};
+      const told = this.#found?.told.find((each) => each.cluster === cluster);
+      const late = told?.late.find((each) => each.node === node);
+      return nodes.filter(({ name }) => name === node && name !== primary).map((each) => ({ ...each, onset: late && { ...late, limit: told.lag_warning_ms } }));
+    });
+  }
+
   async #load() {
     clearTimeout(this.#timer);
     const turn = ++this.#turn;
@@ -201,6 +213,7 @@ export class RangeCharts {
         if (turn !== this.#turn) return;
         const marks = told.flatMap((each) => each.marks.map((mark) => ({ ...mark, cluster: each.cluster }))).sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
         this.#found = { from, to, charts, marks, told, left: shown.length - lines.length, lines };
+        this.#loaded = true;
         this.#onMarks(marks);
       } catch ({ message }) {
         if (turn !== this.#turn) return;
@@ -208,7 +221,7 @@ export class RangeCharts {
       }
     }
     this.#draw();
-    if (!this.#range || this.#range.name) this.#timer = setTimeout(() => this.#again(), this.#range || this.#anyLagging ? AGAIN_MS : LIVE_AGAIN_MS);
+    if (!this.#range || this.#range.name) this.#timer = setTimeout(() => this.#again(), this.#range || this.#standbys.some(({ state }) => state === "LAGGING") ? AGAIN_MS : LIVE_AGAIN_MS);
   }
 
   /** Postpones the refresh while the page is hidden or frozen. */
@@ -260,16 +273,14 @@ export class RangeCharts {
 
   /** Summarizes which standbys are lagging, and since when. */
   #sentence() {
-    if (!this.#found) return h("p", { class: "since-when", "data-key": "told" }, "Loading samples …");
-    const { told, charts, lines, left } = this.#found;
+    if (!this.#loaded) return !this.#refused && this.#shown.length > 0 && h("p", { class: "since-when", "data-key": "told" }, "Loading samples …");
+    const { charts, left } = this.#found;
     const now = this.#now();
-    const late = this.past ? [] : told.flatMap(({ cluster, late: nodes, lag_warning_ms: limit }) => nodes.filter(({ node }) => lines.some((line) => line.cluster === cluster && line.node === node)).map((each) => ({ ...each, limit })));
     const worst = longest(charts);
     return h(
       "p",
       { class: "since-when", "data-key": "told" },
-      late.map(({ node, since, at_least: atLeast, limit }) => h("span", { class: "doubt" }, h("b", null, node), ` has been lagging since ${atLeast ? "before " : ""}`, h("b", null, moment(since, now).slice(0, -3)), ` (${minutes(now - Date.parse(since))}), more than ${duration(limit)} behind. `)),
-      !this.past && late.length === 0 && !this.#anyLagging && "No standby is lagging. ",
+      !this.past && lagSentences(this.#standbys, now).map(({ text, warns }) => h("span", { class: warns ? "doubt" : null }, `${text} `)),
       worst && h("span", null, `The longest delay in this period was ${duration(worst.ms)}: ${worst.node}, ${moment(worst.at, now)}. `),
       left > 0 && `Nodes not shown: ${left}. `,
       charts.length > 0 && h("span", { class: "quiet" }, `Each point is the maximum over ${duration(charts[0].step_ms)}. Gaps mean no data.`),
@@ -277,7 +288,8 @@ export class RangeCharts {
   }
 
   #marks() {
-    const { marks = [] } = this.#found ?? {};
+    if (!this.#loaded) return null;
+    const { marks } = this.#found;
     if (marks.length === 0) return h("p", { class: "quiet marked", "data-key": "unmarked" }, "No failovers, switchovers, pauses or restarts in this period.");
     const now = this.#now();
     const several = new Set(marks.map(({ cluster }) => cluster)).size > 1;
@@ -344,9 +356,6 @@ export function withTimeAxis(options, period) {
   if (setting("zone") === "utc") options.tzDate = (seconds) => uPlot.tzDate(new Date(seconds * 1000), "Etc/UTC");
   return options;
 }
-
-/** Rounds down to minutes, the precision of the data. */
-const minutes = (ms) => duration(Math.max(1, Math.floor(ms / 60_000)) * 60_000).replace(/ 0 s$/, "");
 
 /** The day where one begins, or where ticks are days. */
 function label(at, step) {

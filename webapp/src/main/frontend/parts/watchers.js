@@ -3,7 +3,6 @@
 import { h } from "../lib/dom.js";
 import { plural, since } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
-import { diagnosisLook } from "../lib/words.js";
 
 /** Renders one row per instance. */
 export function watchers(state, now) {
@@ -20,7 +19,7 @@ export function watchers(state, now) {
 const look = ({ lost }) => (lost ? { word: "Unresponsive", icon: "stale", tone: "stale" } : { word: "Monitoring", icon: "healthy", tone: "good" });
 
 function trouble({ sees }) {
-  const bad = sees.filter(({ diagnosis }) => diagnosisLook(diagnosis).tone !== "good");
+  const bad = sees.filter(({ diagnosis }) => diagnosis !== "HEALTHY" && diagnosis !== "FOLLOWING");
   if (sees.length === 0) return "no monitoring data received";
   return bad.length === 0 ? `monitors ${plural(sees.length, "cluster")}, no node failures` : `reports problems in ${bad.map(({ cluster }) => cluster).slice(0, 5).join(", ")}`;
 }

@@ -20,6 +20,8 @@ const OUTCOME = {
   FENCE: ["Fences", "fenced", "warning"],
 };
 
+const MANAGED = { word: "Left to its manager", icon: "unknown", tone: "idle" };
+
 /** A refusal that expires is shown as a delay. */
 export const outcomeLook = ({ outcome }, actsIn) => {
   if (actsIn) return { word: `Fails over after ${duration(Math.ceil(actsIn / 1000) * 1000)}`, icon: "starting", tone: "warning" };
@@ -129,8 +131,7 @@ export function dark({ clusters, program }) {
 
 function darkClusters(clusters) {
   if (clusters.length === 0) return [h("p", { class: "nothing", "data-key": "none" }, "Nothing would change: no cluster has a node here.")];
-  const alone = ({ loses_primary: primary, decision, acts_in_ms: actsIn, writes_wait: waits }) => Number(!waits && (!primary || decision.outcome === "FAIL_OVER" || Boolean(actsIn)));
-  return [table("What would be done about each cluster", ["Cluster", "Loses", "Outcome", "Promoted", "Data at risk", "Blocked by"], [...clusters].sort((a, b) => alone(a) - alone(b)).map(row))];
+  return [table("What would be done about each cluster", ["Cluster", "Loses", "Outcome", "Promoted", "Data at risk", "Blocked by"], [...clusters].sort((a, b) => b.needs_operator - a.needs_operator).map(row))];
 }
 
 const NAMED = 5;
@@ -151,14 +152,14 @@ const loss = ({ region, losing, replaced, need_somebody: stuck }) =>
     h("td", { "data-label": "Would need an operator", "data-wide": true, class: "wraps" }, stuck.length === 0 ? "none" : stuck.slice(0, NAMED).join(", ") + (stuck.length > NAMED ? ` and ${stuck.length - NAMED} more` : "")),
   );
 
-const row = ({ cluster, loses_primary: primary, decision, acts_in_ms: actsIn, writes_wait: waits }) =>
+const row = ({ cluster, loses_primary: primary, decision, acts_in_ms: actsIn, writes_wait: waits, blocked_by: blocker, needs_operator: stuck }) =>
   h(
     "tr",
     { "data-key": cluster, "data-cluster": cluster, "data-outcome": decision.outcome },
     h("th", { scope: "row" }, h("a", { href: clusterPath(cluster) }, cluster)),
     h("td", { "data-label": "Loses" }, primary ? "its primary" : "a standby"),
-    h("td", { "data-label": "Outcome", "data-wide": true, title: waits ?? decision.reason }, badge(outcomeLook(decision, actsIn)), waits && [" ", badge({ word: "Writes blocked", icon: "rejecting", tone: "warning" })]),
+    h("td", { "data-label": "Outcome", "data-wide": true, title: waits ?? decision.reason }, badge(blocker && !stuck ? MANAGED : outcomeLook(decision, actsIn)), waits && [" ", badge({ word: "Writes blocked", icon: "rejecting", tone: "warning" })]),
     h("td", { "data-label": "Promoted", "data-wide": true }, decision.would_promote ?? "none"),
     h("td", { "data-label": "Data at risk", title: decision.loss ?? "" }, lost(decision.bytes_at_risk, decision.loss_excluded)),
-    h("td", { "data-label": "Blocked by", "data-wide": true }, decision.vetoes.length === 0 ? "nothing" : decision.vetoes.map(({ guard }) => guard).join(", ")),
+    h("td", { "data-label": "Blocked by", "data-wide": true, class: "wraps" }, blocker ?? "nothing", blocker && primary && decision.vetoes.map(({ guard }) => [" ", h("code", { class: "quiet" }, guard)])),
   );

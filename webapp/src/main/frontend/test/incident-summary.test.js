@@ -34,6 +34,7 @@ test("the outage excludes the time before a relapse", () => {
   assert.equal(outage({ ...FAILOVER, phases }, 0), `${millis(6000)} without writes, in 2 periods.`);
   assert.match(outage({ ...FAILOVER, rto_ms: null, ended_at: null }, 5000), /^Up to .* so far\.$/);
   assert.match(outage({ ...FAILOVER, rto_ms: null, phases: [phase("ORDERED", 0)] }, 0), /^None/);
+  assert.equal(outage({ ...FAILOVER, rto_ms: null, false_alarm: true }, 0), "None. The primary kept running.");
 });
 
 test("counted transactions replace the WAL size, and an unproved loss is never none", () => {
@@ -59,9 +60,9 @@ test("the next action is not None while a dependent is missing", () => {
   assert.equal(after("RETURNED", "REMOVED"), "None.");
 });
 
-test("an open incident names the problem that keeps it open, and a change of the leader", () => {
+test("an open incident defers to the problem that keeps it open, and names a change of the leader", () => {
   const open = { ...FAILOVER, awaiting_protection: true };
-  assert.equal(nextAction(open, 0, [], { cause: "crm1 is down", advice: "Start it." }), "crm1 is down. Start it.");
+  assert.equal(nextAction(open, 0, [], true), null);
   assert.match(takeover([{ type: "incident.confirmed", payload: { takeover_ms: 8_100 } }]), /took over after 8.1 s/);
   assert.equal(takeover([{ type: "incident.confirmed", payload: {} }]), false);
 });

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import test from "node:test";
 import { begunSince, headline, isOpen, kindLabel, remembered, rpo, urgentFirst, waits } from "../lib/incidents.js";
 import { after, empty } from "../lib/state.js";
@@ -61,20 +62,14 @@ test("a failure that is unconfirmed for a minute requires action", () => {
   assert.equal(incidentLook(confirmed, BEGUN + 60_000).word, "Active");
 });
 
-test("a primary is called failed only after confirmation", () => {
-  const seen = (kind) => [{ name: "orders", diagnosis: { kind } }];
-  const blocked = { ...suspected, state: "BLOCKED", phases: [{ phase: "SUSPECTED" }, { phase: "BLOCKED" }] };
-  const [doubt, lost] = ["orders: primary eu is unavailable to this instance", "orders: primary eu failed"];
-  assert.equal(headline(suspected, seen("PRIMARY_REJECTING")), doubt);
-  assert.equal(headline({ ...suspected, phases: [{ phase: "CONFIRMED" }] }, seen("PRIMARY_DEAD")), lost);
-  assert.equal(headline(blocked, seen("PRIMARY_DEAD")), lost);
-  assert.equal(headline(blocked), lost);
-  assert.equal(headline(blocked, seen("NO_PRIMARY")), doubt);
-  const stalled = { ...blocked, kind: "STALL" };
-  assert.equal(headline(stalled, seen("COMMITS_STALLED")), "orders: writes are stalled on eu");
-  assert.equal(headline(stalled, seen("PRIMARY_DEAD")), lost);
-  assert.equal(headline({ ...blocked, state: "RECOVERED", ended_at: suspected.started_at }), "orders: primary eu was suspected of failure");
-});
+// The incident report is tested against the same table.
+for (const line of readFileSync(new URL("incident-courses.csv", import.meta.url), "utf8").trim().split("\n").slice(1)) {
+  test(`names the incident ${line}`, () => {
+    const [kind, state, fact, label, text] = line.split("|");
+    const described = { ...suspected, ...incident("7", state), kind, [fact]: true, new_primary: fact === "promoted" ? "us" : null };
+    assert.deepEqual([kindLabel(described), headline(described)], [label, `orders: ${text}`]);
+  });
+}
 
 const unprotected = { ...incident("2"), awaiting_protection: true };
 test("an unverified loss is stated until the WAL report gives the result", () => {
@@ -100,7 +95,6 @@ test("only a closed incident without data loss is green", () => {
   assert.deepEqual(looks(incident("1")), ["Resolved: good"]);
 });
 
-test("an incident is called a failover only after a promotion", () => {
-  const all = [suspected, { ...suspected, new_primary: "us" }, { kind: "SWITCHOVER" }, { kind: "STALL" }, { kind: "DRILL" }];
-  assert.deepEqual(all.map(kindLabel), ["Primary unavailable", "Failover", "Switchover", "Write stall", "Drill"]);
+test("a running drill looks like a failure only if it simulates one", () => {
+  assert.deepEqual([true, false].map((planned) => incidentLook({ ...suspected, kind: "DRILL", planned }, BEGUN).word), ["Switching over", "Active"]);
 });

@@ -6,7 +6,7 @@ import { historyBars, withHealth } from "../lib/network.js";
 import { problemsOf } from "../lib/situation.js";
 import { clusterTone, incidentLook } from "../lib/words.js";
 
-const degradation = { location: { scope: "REGION", regions: ["r3"], name: "" }, cause: "Slow.", effect: "Slow commits.", action: "Evacuate r3." };
+const degradation = { location: { scope: "REGION", regions: ["r3"], name: "" }, cause: "Slow.", effect: "Slow commits.", action: "Evacuate r3.", evacuate: true };
 const nodes = [{ name: "a", region: "r3", state: "PRIMARY" }, { name: "b", region: "r1", state: "STREAMING" }];
 const cluster = { name: "orders", primary: "a", diagnosis: { kind: "HEALTHY" }, nodes, degradation };
 const link = (regions, state) => ({ regions, statistics: { state } });
@@ -24,7 +24,7 @@ test("the evacuation is offered only while the primary is in the region", () => 
 });
 
 test("the evacuation is not offered unless it is recommended", () => {
-  const harmless = { ...degradation, action: "An evacuation would not make commits faster." };
+  const harmless = { ...degradation, evacuate: false };
   assert.equal(problemsOf({ ...cluster, degradation: harmless }, null, [])[0].action.evacuate, undefined);
 });
 

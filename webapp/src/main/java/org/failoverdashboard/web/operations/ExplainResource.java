@@ -28,7 +28,6 @@ import org.failoverdashboard.failover.api.RegionLoss;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.api.moves.OutageEstimate;
-import org.failoverdashboard.history.api.moves.RegionMovePreview;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.VisibleRegions;
@@ -49,6 +48,7 @@ public class ExplainResource {
    *     operator
    * @param writesWait a clause on why commits would block for lack of standbys; null if they would
    *     not
+   * @param blockedBy a clause on what prevents a failover or writes; null if nothing does
    */
   public record ExplanationItem(
       String cluster,
@@ -57,6 +57,8 @@ public class ExplainResource {
       @Nullable String whyFirst,
       @Nullable Long actsInMs,
       @Nullable String writesWait,
+      @Nullable String blockedBy,
+      boolean needsOperator,
       OutageEstimate estimate) {}
 
   /**
@@ -173,8 +175,7 @@ public class ExplainResource {
 
   static ExplanationItem toItem(FailoverPrediction prediction, List<Incident> incidents) {
     String cluster = prediction.cluster().name();
-    List<Incident> similarIncidents =
-        incidents.stream().filter(it -> !RegionMovePreview.isPlanned(it)).toList();
+    List<Incident> similarIncidents = incidents.stream().filter(it -> !it.planned()).toList();
     return new ExplanationItem(
         cluster,
         prediction.losesPrimary(),
@@ -183,6 +184,10 @@ public class ExplainResource {
             prediction.decision().candidates(), prediction.cluster().policy()),
         prediction.actsIn() == null ? null : prediction.actsIn().toMillis(),
         prediction.writesWait(),
+        prediction.losesPrimary() && !prediction.failsOver()
+            ? prediction.decision().reason()
+            : prediction.writesWait(),
+        RegionLoss.isStuck(prediction),
         OutageEstimate.of(cluster, prediction.failsOver(), similarIncidents)
             .plusReplayOf(prediction.replayBacklogs()));
   }

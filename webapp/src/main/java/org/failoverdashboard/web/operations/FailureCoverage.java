@@ -6,18 +6,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DataLoss;
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.FailoverVerdict;
-import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.api.FailureScope;
 import org.failoverdashboard.failover.api.RegionComponents;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.moves.OutageEstimate;
-import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -63,7 +59,9 @@ public record FailureCoverage(
             .or(() -> findObstacle(prediction, verdict));
     boolean verified = scope != FailureScope.REGION || components.instancesElsewhere() > 0;
     List<Incident> evidenceIncidents =
-        incidents.stream().filter(it -> verified && provesCoverage(it, scope, cluster)).toList();
+        incidents.stream()
+            .filter(it -> verified && CoverageEvidence.proves(it, scope, cluster))
+            .toList();
     Long measuredMs =
         OutageEstimate.of(cluster.name(), obstacle.isEmpty(), evidenceIncidents).durationMs();
     String conditionSuffix =
@@ -142,40 +140,5 @@ public record FailureCoverage(
       return "about " + UnitFormat.time(Duration.ofMillis(measuredMs)) + " (measured)";
     }
     return delay.isZero() ? "the promotion only" : UnitFormat.time(delay) + " plus the promotion";
-  }
-
-  /** A lost host stands for its region only if the cluster has no other node there. */
-  static boolean provesCoverage(Incident incident, FailureScope scope, Cluster cluster) {
-    if (incident.newPrimary() == null
-        || incident.rtoMs() == null
-        || incident.reached(IncidentPhase.REQUESTED).isPresent()) {
-      return false;
-    }
-    return switch (scope) {
-      case PROCESS ->
-          wasConfirmedAs(incident, FailureKind.REFUSED, FailureKind.RESET)
-              && !wasConfirmedAs(incident, FailureKind.BLOCKED)
-              && incident.phases().stream()
-                  .noneMatch(phase -> phase.reason().contains(Decision.ORDERLY_SHUTDOWN));
-      case HOST ->
-          wasConfirmedAs(
-              incident, FailureKind.TIMED_OUT, FailureKind.UNROUTABLE, FailureKind.UNRESOLVED);
-      case REGION ->
-          provesCoverage(incident, FailureScope.HOST, cluster)
-              && cluster.nodes().stream()
-                      .filter(node -> node.region().equals(incident.region()))
-                      .count()
-                  == 1;
-    };
-  }
-
-  /** The history records the kind of failure only in the evidence. */
-  private static boolean wasConfirmedAs(Incident incident, FailureKind... kinds) {
-    return incident.phases().stream()
-        .filter(phase -> phase.phase() == IncidentPhase.CONFIRMED)
-        .anyMatch(phase ->
-            Stream.of(kinds)
-                .anyMatch(kind ->
-                    phase.reason().startsWith(incident.oldPrimary() + " " + kind.description())));
   }
 }

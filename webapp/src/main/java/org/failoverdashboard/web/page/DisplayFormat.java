@@ -11,11 +11,10 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import org.failoverdashboard.common.ProductVersion;
 import org.failoverdashboard.common.text.UnitFormat;
-import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.IncidentReport;
 import org.jspecify.annotations.Nullable;
 
 /** Formats numbers, times and incident headlines for server-rendered pages. */
@@ -89,7 +88,10 @@ public class DisplayFormat {
   /** Names an incident's kind, as the live pages do. */
   public String kind(Incident incident) {
     return switch (incident.kind()) {
-      case FAILOVER -> incident.newPrimary() == null ? "Primary unavailable" : "Failover";
+      case FAILOVER ->
+          incident.falseAlarm()
+              ? "False alarm"
+              : incident.newPrimary() == null ? "Primary unavailable" : "Failover";
       case STALL -> "Write stall";
       case SWITCHOVER, DRILL, DEGRADATION -> constant(incident.kind());
     };
@@ -98,7 +100,7 @@ public class DisplayFormat {
   /** Returns an incident's state, or what keeps it open after its end. */
   public String state(Incident incident) {
     if (incident.endedAt() == null || !incident.open()) {
-      return constant(incident.state());
+      return incident.state() == Incident.State.RESTORED ? "Aborted" : constant(incident.state());
     }
     if (!incident.lossUnreviewed()) {
       return "Open: the cluster has not recovered fully";
@@ -107,38 +109,51 @@ public class DisplayFormat {
         + (incident.awaitingProtection() ? ", the cluster has not recovered fully" : "");
   }
 
-  /** Returns an incident's headline. It says "Failover" only if the primary changed. */
+  /** Returns an incident's headline, in the words of the live pages. */
   public String headline(Incident incident) {
-    String oldPrimaryName = incident.oldPrimary() == null ? "no primary" : incident.oldPrimary();
-    String clusterSuffix = " of cluster " + incident.cluster() + ": " + oldPrimaryName;
-    if (incident.newPrimary() != null) {
-      return constant(incident.kind()) + clusterSuffix + " → " + incident.newPrimary();
-    }
-    return switch (incident.kind()) {
-      case SWITCHOVER, DRILL -> constant(incident.kind()) + clusterSuffix + " remains the primary";
-      case DEGRADATION ->
-          "Degradation of " + Objects.requireNonNull(incident.degradation()).location().label();
-      case STALL -> "Write stall" + clusterSuffix + " could not complete writes";
-      case FAILOVER -> {
-        if (incident.state() == Incident.State.RECOVERED) {
-          yield "False alarm" + clusterSuffix + " was suspected of failure; nothing was changed";
-        }
-        yield isFailureConfirmed(incident)
-            ? "Outage" + clusterSuffix + " failed and no standby was promoted"
-            : "Suspected failure"
-                + clusterSuffix
-                + " is unavailable to this instance; the failure is not confirmed";
-      }
-    };
+    return incident.degradation() == null
+        ? "%s in cluster %s: %s".formatted(kind(incident), incident.cluster(), course(incident))
+        : "Degradation of " + incident.degradation().location().label();
   }
 
-  /**
-   * Until confirmed, the primary may only be out of connections or unreachable from one instance.
-   */
-  private static boolean isFailureConfirmed(Incident incident) {
-    return incident.phases().stream()
-        .map(Incident.Phase::phase)
-        .anyMatch(phase -> phase == IncidentPhase.CONFIRMED || phase == IncidentPhase.BLOCKED);
+  private static String course(Incident incident) {
+    String from = incident.oldPrimary();
+    String to = incident.newPrimary();
+    boolean running = incident.endedAt() == null;
+    if (from == null || from.isEmpty()) {
+      return to == null ? "no primary" : "no primary → " + to;
+    }
+    if (to != null && !to.equals(from)) {
+      return from + " → " + to;
+    }
+    if (incident.planned()) {
+      return "switchover from " + from;
+    }
+    if (incident.kind() == Incident.Kind.DRILL) {
+      return "simulated failure of primary " + from;
+    }
+    if (incident.falseAlarm()) {
+      return "primary %s was suspected of failure, but kept running".formatted(from);
+    }
+    if (incident.cause() != null) {
+      return "primary %s failed%s"
+          .formatted(from, incident.state() == Incident.State.RECOVERED ? " and recovered" : "");
+    }
+    return incident.kind() == Incident.Kind.STALL
+        ? "writes %s stalled on %s".formatted(running ? "are" : "were", from)
+        : "primary %s %s unavailable to this instance".formatted(from, running ? "is" : "was");
+  }
+
+  /** Without an acknowledged write, only the end of the incident limits the downtime. */
+  public String downtime(IncidentReport report) {
+    Incident incident = report.incident();
+    String total = millis(report.downtime().toMillis());
+    if (report.downtime().isZero()) {
+      return "none";
+    }
+    return incident.rtoMs() != null
+        ? total
+        : "up to " + total + (incident.endedAt() == null ? " so far" : "");
   }
 
   /** Formats the duration between two instants: 3 min 20 s. */

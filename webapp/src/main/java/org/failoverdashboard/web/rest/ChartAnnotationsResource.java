@@ -16,6 +16,8 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.charts.ChartAnnotation;
 import org.failoverdashboard.history.api.charts.ChartService;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 
@@ -51,6 +53,7 @@ public class ChartAnnotationsResource {
 
   @Inject private ChartService chartService;
   @Inject private Inventory inventory;
+  @Inject private LiveClusterViews live;
   @Inject private Time time;
 
   @GET
@@ -74,8 +77,10 @@ public class ChartAnnotationsResource {
   }
 
   private List<LateNode> lagAnnotations(Cluster cluster) {
-    return cluster.nodes().stream()
-        .filter(node -> !node.id().equals(cluster.primary()))
+    // The stored minutes still show a lag for a while after it has ended.
+    return live.cluster(cluster.name()).stream()
+        .flatMap(view -> view.nodes().stream())
+        .filter(node -> node.state() == NodeState.LAGGING)
         .flatMap(node ->
             chartService.lagOnset(node.id(), cluster.policy().lagWarning()).stream()
                 .map(lagOnset -> new LateNode(node.name(), lagOnset.since(), lagOnset.atLeast())))

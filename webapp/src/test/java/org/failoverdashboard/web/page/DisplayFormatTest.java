@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.charts.Chart.Band;
@@ -18,6 +17,8 @@ import org.failoverdashboard.history.api.incidents.IncidentReport.NodeLag;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 
 class DisplayFormatTest {
   private static final Instant START = Instant.parse("2026-11-24T03:14:07.123Z");
@@ -82,32 +83,33 @@ class DisplayFormatTest {
         .isEqualTo("at least 16.4 kB");
   }
 
-  @Test
-  void headlineReflectsIncidentOutcome() {
-    assertThat(displayFormat.headline(incident("orders-us", 0L)))
-        .isEqualTo("Failover of cluster orders: orders-eu → orders-us");
-    assertThat(displayFormat.headline(openIncident(IncidentPhase.SUSPECTED)))
-        .isEqualTo(
-            "Suspected failure of cluster orders: orders-eu is unavailable to this"
-                + " instance; the failure is not confirmed");
-    assertThat(displayFormat.headline(openIncident(IncidentPhase.SUSPECTED, IncidentPhase.BLOCKED)))
-        .isEqualTo("Outage of cluster orders: orders-eu failed and no standby was promoted");
-    assertThat(displayFormat.headline(recoveredIncident()))
-        .isEqualTo(
-            "False alarm of cluster orders: orders-eu was suspected of failure; nothing"
-                + " was changed");
-  }
+  /** The live pages are tested against the same table. */
+  @ParameterizedTest
+  @CsvFileSource(
+      files = "src/main/frontend/test/incident-courses.csv",
+      delimiter = '|',
+      numLinesToSkip = 1)
+  void namesEachCourseOfAnIncident(
+      Incident.Kind kind, Incident.State state, String fact, String label, String headline) {
+    boolean running = state == Incident.State.RUNNING || state == Incident.State.BLOCKED;
+    Incident incident =
+        with(incidentWithoutPromotion(state, running ? null : START), Incident::kind, kind);
+    incident = with(incident, Incident::newPrimary, fact.equals("promoted") ? "us" : null);
+    incident = with(incident, Incident::oldPrimary, "eu");
+    incident = with(incident, Incident::planned, fact.equals("planned"));
+    incident = with(incident, Incident::falseAlarm, fact.equals("false_alarm"));
+    incident =
+        with(
+            incident,
+            Incident::cause,
+            fact.equals("cause") ? new Incident.FailureCause(null, false, false) : null);
 
-  private static Incident recoveredIncident() {
-    return incidentWithoutPromotion(Incident.State.RECOVERED, START);
-  }
-
-  private static Incident openIncident(IncidentPhase... phases) {
-    return incidentWithoutPromotion(Incident.State.RUNNING, null, phases);
+    assertThat(displayFormat.headline(incident))
+        .isEqualTo(label + " in cluster orders: " + headline);
   }
 
   private static Incident incidentWithoutPromotion(
-      Incident.State state, @Nullable Instant endedAt, IncidentPhase... phases) {
+      Incident.State state, @Nullable Instant endedAt) {
     return new Incident(
         new UUID(0, 1),
         "orders",
@@ -119,7 +121,7 @@ class DisplayFormatTest {
         null,
         null,
         null,
-        Stream.of(phases).map(phase -> new Incident.Phase(phase, START, 1, "")).toList());
+        List.of());
   }
 
   private static Incident incident(@Nullable String newPrimary, @Nullable Long rpoBytes) {

@@ -139,7 +139,7 @@ final class IncidentReportIT extends BrowserFaultTestBase {
 
   /** The incident lasts over 10 s, so durations must not be shown in milliseconds. */
   @Test
-  void recoveredPrimaryIsReportedAsFalseAlarm() {
+  void frozenPrimaryThatRecoversIsReportedAsAnOutage() {
     LabNode silentPrimary = system.catalog().primary().orElseThrow();
     dashboardBrowser.signIn("/").awaitLive();
     silentPrimary.server().pause();
@@ -157,14 +157,13 @@ final class IncidentReportIT extends BrowserFaultTestBase {
 
     dashboardBrowser.open(incident + "/report");
     assertThat(dashboardBrowser.find("#summary-title"))
-        .hasText(
-            "False alarm of cluster catalog: "
-                + silentPrimary.name()
-                + " was suspected of failure; nothing was changed");
+        .containsText(silentPrimary.name() + " failed and recovered");
+    assertThat(dashboardBrowser.find("[data-key=downtime]"))
+        .containsText(Pattern.compile("up to \\d\\d"));
     assertThat(dashboardBrowser.find("main"))
         .not()
         .containsText(Pattern.compile("\\d\\d\\W?\\d{3} ms|FAILOVER|RECOVERED"));
-    dashboardBrowser.screenshot("incident-report-false-alarm");
+    dashboardBrowser.screenshot("incident-report-recovered");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 

@@ -195,6 +195,14 @@ final class PageContentIT extends BrowserFaultTestBase {
   }
 
   @Test
+  void checklistReportsTheGeneratedCertificate() {
+    dashboardBrowser.signIn("/readiness");
+
+    assertThat(dashboardBrowser.find("#checklist"))
+        .containsText(Pattern.compile("self-signed certificate, issued by .*CN=.* until 2\\d{3}-"));
+  }
+
+  @Test
   void regionPageShowsImpactOfRegionFailure() {
     LabNode primary = system.orders().primary().orElseThrow();
     dashboardBrowser.signIn("/regions/" + primary.region()).awaitLive();
@@ -209,7 +217,7 @@ final class PageContentIT extends BrowserFaultTestBase {
     assertThat(ordersRow.locator("[data-label='Promoted']")).not().hasText(primary.name());
     assertThat(ordersRow.locator("[data-label='Data at risk']")).hasText("0 B");
     assertThat(ordersRow.locator("[data-label='Blocked by']"))
-        .hasText(losesInstance ? "not-enough-observers" : "nothing");
+        .containsText(losesInstance ? "not-enough-observers" : "nothing");
 
     dashboardBrowser.open("/regions/" + RunningSystem.HOME_REGION).awaitLive();
     assertThat(dashboardBrowser.find("#parts-there")).containsText("no failover would start");

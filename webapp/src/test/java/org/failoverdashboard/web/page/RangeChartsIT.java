@@ -113,7 +113,7 @@ final class RangeChartsIT extends BrowserTestBase {
       assertThat(dashboardBrowser.find(".since-when"))
           .containsText(
               Pattern.compile(
-                  standby.name() + " has been lagging since .*\\d\\d:\\d\\d .*more than"));
+                  standby.name() + " has been lagging since .*\\d\\d:\\d\\d.* more than"));
       dashboardBrowser.checkPageAtAllWidths("lags-since");
     } finally {
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");

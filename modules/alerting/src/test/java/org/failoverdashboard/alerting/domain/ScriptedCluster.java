@@ -194,6 +194,9 @@ final class ScriptedCluster {
         null,
         null,
         keptRunning && lostTransactions == null,
-        lostTransactions);
+        lostTransactions,
+        Incident.isPlanned(kind, phases),
+        false,
+        null);
   }
 }

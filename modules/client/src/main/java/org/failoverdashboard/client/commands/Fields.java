@@ -108,6 +108,9 @@ final class Fields {
 
   /** The API reports the kind FAILOVER even if no standby was promoted. */
   static String incidentKind(JsonNode incident) {
+    if (incident.path("false_alarm").asBoolean()) {
+      return "false alarm";
+    }
     return text(incident, "kind").equals("FAILOVER") && !incident.hasNonNull("new_primary")
         ? "primary unavailable"
         : label(incident, "kind");

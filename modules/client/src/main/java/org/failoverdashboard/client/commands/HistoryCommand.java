@@ -69,6 +69,9 @@ final class HistoryCommand extends ViewCommand {
 
   /** Matches the incident page: the time between a recovery and a relapse does not count. */
   private static String outage(JsonNode incident) {
+    if (incident.path("false_alarm").asBoolean()) {
+      return "none";
+    }
     JsonNode start = null;
     long earlierMs = 0;
     long previousMs = 0;

@@ -29,7 +29,7 @@ public record Decision(
     List<GuardVeto> overridden,
     List<InstanceVote> votes,
     @Nullable Duration expectedOutage) {
-  /** Part of the reason if the primary did not crash. Stored incidents are matched against it. */
+  /** Part of the reason if the primary did not crash. */
   public static final String ORDERLY_SHUTDOWN = "the primary was shut down normally";
 
   /** Creates a decision without a predicted outage. */

@@ -78,7 +78,7 @@ final class FailoverWarmUp {
             snapshot.nowNanos());
     OpenIncident incident = createIncident(time);
     incident.suspected(diagnosis);
-    incident.confirmed(decision, diagnosis.evidence());
+    incident.confirmed(snapshot, decision);
   }
 
   private static OpenIncident createIncident(Time time) {

@@ -176,7 +176,7 @@ public final class SupervisedCluster {
           snapshot.diagnosis().kind() == Diagnosis.Kind.FOLLOWING
               ? snapshot.diagnosis().evidence()
               : "the primary accepts writes again";
-      open.phase(IncidentPhase.RECOVERED, supervisorContext.instance(), reason, Map.of());
+      open.recovered(reason);
       endIncident(open);
       relapses.recovered(open, snapshot.cluster().term(), snapshot.nowNanos());
     }
@@ -272,7 +272,7 @@ public final class SupervisedCluster {
     OpenIncident open = openIncident(snapshot);
     open.suspected(snapshot.diagnosis());
     advisor.onConfirmed(snapshot);
-    open.confirmed(decision, snapshot.diagnosis().evidence());
+    open.confirmed(snapshot, decision);
     return open;
   }
 
@@ -301,6 +301,7 @@ public final class SupervisedCluster {
       incident = open.withLeadership(supervisorContext.leadership()::leading);
     }
     open.observeLeadership();
+    open.observe(snapshot);
     return open;
   }
 

@@ -34,7 +34,8 @@ public record RegionLoss(
             .toList());
   }
 
-  private static boolean isStuck(FailoverPrediction failoverPrediction) {
+  /** Returns whether the cluster would accept no writes until an operator acts. */
+  public static boolean isStuck(FailoverPrediction failoverPrediction) {
     boolean hasPrimary =
         !failoverPrediction.losesPrimary()
             || failoverPrediction.failsOver()

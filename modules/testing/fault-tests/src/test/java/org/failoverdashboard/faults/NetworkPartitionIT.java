@@ -32,6 +32,11 @@ class NetworkPartitionIT extends DedicatedLab {
         .allSatisfy(inProcessInstance ->
             assertThat(inProcessInstance.diagnosisKind()).isEqualTo(Kind.HEALTHY));
     lab.awaitWrite();
+
+    isolatedLeader.network().proxyTo(primary).fault(LinkFault.NONE);
+    lab.await("the incident ends", () -> !lab.emittedEvents("incident.recovered").isEmpty());
+    assertThat(lab.emittedEvents("incident.recovered").getLast().payload())
+        .containsPattern("false_alarm\\W+true");
   }
 
   @Test

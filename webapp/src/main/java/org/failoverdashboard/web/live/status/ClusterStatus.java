@@ -120,6 +120,7 @@ public record ClusterStatus(
   /**
    * The REST and WebSocket representation of a {@link NodeView}.
    *
+   * @param streaming whether it is a standby that streams, however far behind
    * @param position an LSN such as {@code 16/B374D848}
    * @param sent the LSN sent to it; null unless it streams
    * @param written the LSN it has written; null unless it streams
@@ -135,6 +136,7 @@ public record ClusterStatus(
       String region,
       String role,
       NodeState state,
+      boolean streaming,
       String detail,
       @Nullable Integer timeline,
       @Nullable String position,
@@ -162,6 +164,7 @@ public record ClusterStatus(
           node.region(),
           node.role(),
           node.state(),
+          node.state().isStreaming(sender != null),
           node.detail(),
           node.timeline(),
           formatLsn(node.position()),

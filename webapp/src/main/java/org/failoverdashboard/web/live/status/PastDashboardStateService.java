@@ -92,6 +92,7 @@ public class PastDashboardStateService {
         node.region(),
         node.role(),
         node.state(),
+        node.state().isStreaming(node.syncState() != null),
         node.detail(),
         node.timeline(),
         null,

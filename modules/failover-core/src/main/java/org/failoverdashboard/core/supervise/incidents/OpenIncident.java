@@ -18,6 +18,7 @@ import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.IncidentPhase;
@@ -25,6 +26,7 @@ import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.SwitchoverListener;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,12 @@ public final class OpenIncident {
   private final Actor instanceActor;
   private final EventEmitter emitter;
   private final Set<IncidentPhase> reportedPhases = EnumSet.noneOf(IncidentPhase.class);
+  private final FalseAlarmDetector falseAlarms = new FalseAlarmDetector();
+
+  /** How the primary was last seen to fail, as event fields. */
+  private Map<String, Object> cause = Map.of();
+
+  private boolean primaryDead;
   private String blockerKey = "";
   private boolean stored;
   private boolean closesLocally;
@@ -181,6 +189,26 @@ public final class OpenIncident {
   /** Notes that the first event was emitted earlier. */
   public void markResumed() {
     reportedPhases.add(IncidentPhase.SUSPECTED);
+    falseAlarms.ruleOut();
+  }
+
+  /** Collects the facts about the primary that later events state. */
+  public void observe(DecisionSnapshot snapshot) {
+    falseAlarms.observe(snapshot);
+    primaryDead = snapshot.diagnosis().kind() == Kind.PRIMARY_DEAD;
+    cause =
+        snapshot
+            .primary()
+            .flatMap(NodeObservations::failure)
+            .map(it ->
+                Map.<String, Object>of(
+                    "failure", StoredNames.of(it.kind()), "shut_down", it.shutdownNanos() != null))
+            .orElse(Map.of());
+  }
+
+  public void recovered(String reason) {
+    boolean falseAlarm = falseAlarms.isFalseAlarm() && !hasActed();
+    phase(IncidentPhase.RECOVERED, instanceActor, reason, Map.of("false_alarm", falseAlarm));
   }
 
   public void suspected(Diagnosis diagnosis) {
@@ -225,10 +253,13 @@ public final class OpenIncident {
     awaitsLeadership = !isLeading;
   }
 
-  public void confirmed(Decision decision, String evidence) {
+  public void confirmed(DecisionSnapshot snapshot, Decision decision) {
+    observe(snapshot);
     Map<String, Object> payload = DecisionPayload.of(decision);
     payload.putAll(takeover);
-    payload.put("evidence", evidence);
+    payload.putAll(cause);
+    payload.put("automatic", snapshot.circumstances().request() == null);
+    payload.put("evidence", snapshot.diagnosis().evidence());
     phase(IncidentPhase.CONFIRMED, Actor.rule(decision.rule()), decision.reason(), payload);
   }
 
@@ -248,7 +279,8 @@ public final class OpenIncident {
     List<String> guardIds = decision.vetoes().stream().map(GuardVeto::guard).toList();
     Map<String, Object> payload = DecisionPayload.of(decision);
     actionDelay.ifPresent(time -> payload.put("acts_in_ms", time.toMillis()));
-    String newBlockerKey = decision.rule() + guardIds + actionDelay.isPresent();
+    payload.putAll(primaryDead ? cause : Map.of());
+    String newBlockerKey = decision.rule() + guardIds + actionDelay.isPresent() + primaryDead;
     reportBlocked(newBlockerKey, decision.rule(), decision.reason(), payload);
   }
 

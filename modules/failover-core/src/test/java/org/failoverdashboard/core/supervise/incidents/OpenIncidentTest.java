@@ -14,6 +14,7 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,8 +138,39 @@ class OpenIncidentTest {
     assertThat(confirmationPayload()).doesNotContainKey("takeover_ms");
   }
 
+  @Test
+  void confirmationStatesTheCause() {
+    assertThat(confirmationPayload())
+        .containsAllEntriesOf(Map.of("failure", "REFUSED", "shut_down", false, "automatic", true));
+  }
+
+  @Test
+  void confirmationStatesAShutdownAndAManualFailover() {
+    fixture.testCluster.shutDownLongAgo("alpha").failoverRequested();
+
+    assertThat(confirmationPayload())
+        .containsAllEntriesOf(Map.of("shut_down", true, "automatic", false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PRIMARY_REJECTING, AUTHENTICATION, true",
+    "PRIMARY_REJECTING, STARTING_UP, false",
+    "PRIMARY_REJECTING, TOO_MANY_CONNECTIONS, false",
+    "PRIMARY_SUSPECTED, TIMED_OUT, false",
+    "PRIMARY_DEAD, REFUSED, false"
+  })
+  void recoveryIsAFalseAlarmOnlyWithProof(
+      Diagnosis.Kind diagnosis, FailureKind failure, boolean falseAlarm) {
+    open.observe(fixture.testCluster.fails("alpha", failure).withDiagnosis(diagnosis).snapshot());
+    open.recovered("the primary accepts writes again");
+
+    assertThat(fixture.events.getLast().payload()).containsEntry("false_alarm", falseAlarm);
+  }
+
   private Map<String, Object> confirmationPayload() {
-    open.confirmed(Decision.refusal("rule", "why", List.of(), List.of()), "evidence");
+    open.confirmed(
+        fixture.testCluster.snapshot(), Decision.refusal("rule", "why", List.of(), List.of()));
     return fixture.events.getLast().payload();
   }
 

@@ -294,11 +294,11 @@ public record EmergencyFailoverService(
     incident.suspected(snapshot.diagnosis());
     Decision decision = plan.decision();
     incident.confirmed(
+        snapshot,
         decision.with(
             decision.outcome(),
             "emergency failover %s; overrides: %s"
-                .formatted(decision.reason(), new TreeSet<>(request.overrides()))),
-        snapshot.diagnosis().evidence());
+                .formatted(decision.reason(), new TreeSet<>(request.overrides()))));
     return new EmergencyAttempt(context, entry, topology, incident)
         .run(failoverRequest, request.overrides().contains(EmergencyRules.COMMIT_ALONE));
   }

@@ -88,7 +88,7 @@ public final class DegradationMonitor implements DegradationService {
         store.end(recorded, status);
       } else if (fault != null && fault.ongoing()) {
         String progress =
-            !fault.degradation().recommendsEvacuation()
+            !fault.degradation().evacuate()
                 ? ""
                 : evacuation.advance(
                     recorded,
@@ -146,7 +146,8 @@ public final class DegradationMonitor implements DegradationService {
       RecordedDegradation recorded, Degradation latest, String action, List<String> clusters) {
     store.update(
         recorded.id(),
-        new Degradation(latest.location(), latest.cause(), latest.effect(), action),
+        new Degradation(
+            latest.location(), latest.cause(), latest.effect(), action, latest.evacuate()),
         clusters);
   }
 

@@ -50,7 +50,7 @@ public record DegradationStore(
     change(
         location,
         () -> event(id, id, location, IncidentPhase.SUSPECTED, it.summary(), payload(fault)),
-        "insert into degradation values (?, ?, ?, ?, ?, ?, ?, ?) on conflict do nothing",
+        "insert into degradation (id, scope, regions, name, cause, effect, action, evacuate, clusters) values (?, ?, ?, ?, ?, ?, ?, ?, ?) on conflict do nothing",
         id,
         location.scope().name(),
         location.regions().toArray(String[]::new),
@@ -58,6 +58,7 @@ public record DegradationStore(
         it.cause(),
         it.effect(),
         it.action(),
+        it.evacuate(),
         fault.clusters().toArray(String[]::new));
   }
 
@@ -76,15 +77,17 @@ public record DegradationStore(
         Map.entry("evidence", it.cause()),
         Map.entry("effect", it.effect()),
         Map.entry("action", it.action()),
+        Map.entry("evacuate", it.evacuate()),
         Map.entry("clusters", fault.clusters()));
   }
 
   void update(UUID id, Degradation it, List<String> clusters) {
     database.update(
-        "update degradation set cause = ?, effect = ?, action = ?, clusters = ? where id = ?",
+        "update degradation set cause = ?, effect = ?, action = ?, evacuate = ?, clusters = ? where id = ?",
         it.cause(),
         it.effect(),
         it.action(),
+        it.evacuate(),
         clusters.toArray(String[]::new),
         id);
   }
@@ -149,7 +152,11 @@ public record DegradationStore(
     return new RecordedDegradation(
         row.getObject("id", UUID.class),
         new Degradation(
-            location, row.getString("cause"), row.getString("effect"), row.getString("action")),
+            location,
+            row.getString("cause"),
+            row.getString("effect"),
+            row.getString("action"),
+            row.getBoolean("evacuate")),
         List.of((String[]) row.getArray("clusters").getArray()),
         Duration.ofMillis(row.getLong("age_ms")));
   }

@@ -300,7 +300,7 @@ class AutomaticEvacuationIT extends DegradedLinks {
     faults =
         List.of(
             new NetworkFault(
-                new Degradation(location, "Slow.", "Slow commits.", "Evacuate."),
+                new Degradation(location, "Slow.", "Slow commits.", "Evacuate.", true),
                 List.of("c1", "c2", "c3"),
                 true,
                 ongoing));

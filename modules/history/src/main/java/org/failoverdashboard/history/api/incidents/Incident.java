@@ -8,6 +8,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.monitoring.api.links.Degradation;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  *     kept running and its WAL is still to be inspected
  * @param lostTransactions the least number that the former primary's WAL shows as lost; 0 if that
  *     WAL has ruled out a loss, and otherwise null
+ * @param planned whether it is a switchover, which includes a drill without a simulated failure
+ * @param falseAlarm whether the primary was shown to have kept running, so that there was no outage
+ * @param cause null unless the primary's failure was confirmed or a failover was started
  */
 public record Incident(
     UUID id,
@@ -67,7 +71,10 @@ public record Incident(
     @Nullable Degradation degradation,
     @Nullable ReplayWait replayWait,
     boolean lossUnverified,
-    @Nullable Long lostTransactions) {
+    @Nullable Long lostTransactions,
+    boolean planned,
+    boolean falseAlarm,
+    @Nullable FailureCause cause) {
 
   /** Creates an incident without the optional details. */
   public Incident(
@@ -107,8 +114,27 @@ public record Incident(
         null,
         null,
         false,
+        null,
+        isPlanned(kind, phases),
+        false,
         null);
   }
+
+  /** A drill is either a switchover or a simulated failure. */
+  public static boolean isPlanned(Kind kind, List<Phase> phases) {
+    return kind == Kind.SWITCHOVER
+        || (kind == Kind.DRILL
+            && phases.stream().anyMatch(it -> it.phase() == IncidentPhase.REQUESTED));
+  }
+
+  /**
+   * How the primary failed.
+   *
+   * @param failure the result of its last probe; null if it responded, or if that is not recorded
+   * @param shutDown whether it was shut down normally
+   * @param automatic whether a failover started without an operator
+   */
+  public record FailureCause(@Nullable FailureKind failure, boolean shutDown, boolean automatic) {}
 
   /** The user who acknowledged the incident. */
   public record Assignee(Actor by, Instant since) {}

@@ -1,6 +1,7 @@
 package org.failoverdashboard.history.api.incidents;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The full report of one incident. Event lists are in chronological order.
  *
+ * @param downtime how long writes were unavailable, in all periods of the incident
  * @param from shortly before the incident
  * @param to shortly after the incident, or now while it is open
  * @param timeline the events of the incident and concurrent events of its cluster
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record IncidentReport(
     Incident incident,
+    Duration downtime,
     Instant from,
     Instant to,
     List<RecordedEvent> timeline,

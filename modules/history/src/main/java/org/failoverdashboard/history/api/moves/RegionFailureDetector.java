@@ -99,7 +99,7 @@ public final class RegionFailureDetector {
   static boolean isPrimaryFailure(Incident incident) {
     return switch (incident.kind()) {
       case FAILOVER -> true;
-      case DRILL -> incident.reached(IncidentPhase.REQUESTED).isEmpty();
+      case DRILL -> !incident.planned();
       case STALL, SWITCHOVER, DEGRADATION -> false;
     };
   }

@@ -74,7 +74,7 @@ public record RegionMovePreview(
   private static Item createItem(ClusterMovePreview preview, List<Incident> incidents) {
     DataLoss loss = preview.loss();
     List<Incident> similarIncidents =
-        incidents.stream().filter(it -> isPlanned(it) != preview.lost()).toList();
+        incidents.stream().filter(it -> it.planned() != preview.lost()).toList();
     return new Item(
         preview.cluster(),
         preview.from(),
@@ -87,12 +87,5 @@ public record RegionMovePreview(
                 preview.expectedOutageMs(), "predicted from the current round trips and lag")
             : OutageEstimate.of(preview.cluster(), preview.target() != null, similarIncidents),
         preview.blockedBy());
-  }
-
-  /** Returns whether the incident is a switchover, including a drill without a fault. */
-  public static boolean isPlanned(Incident incident) {
-    return incident.kind() == Incident.Kind.SWITCHOVER
-        || incident.kind() == Incident.Kind.DRILL
-            && !RegionFailureDetector.isPrimaryFailure(incident);
   }
 }

@@ -53,7 +53,7 @@ public record EventContent(
   /** The event as it would be written now. */
   public DomainEvent toDomainEvent() {
     Map<String, Object> now =
-        EventSchemas.CURRENT.upcast(type, schemaVersion, PayloadJson.read(payload));
+        EventSchemas.CURRENT.upcast(type, schemaVersion, reason, PayloadJson.read(payload));
     return new DomainEvent(id, stream, type, at, actor, incident, reason, now)
         .withRequest(correlation);
   }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.failoverdashboard.history.domain.playback.ViewEvents;
 
@@ -23,17 +24,35 @@ public final class EventSchemas {
               // The second version lists what was closed beyond the fence, and what is still open.
               new Upcaster("cluster.stray_primary_fenced", 1, UnaryOperator.identity()),
               // The second version names the region that the primary was in.
-              new Upcaster("incident.suspected", 1, UnaryOperator.identity())));
+              new Upcaster("incident.suspected", 1, UnaryOperator.identity()),
+              new Upcaster("incident.suspected", 2, EventSchemas::addEvacuation),
+              new Upcaster("incident.confirmed", 1, EventSchemas::addCause),
+              new Upcaster("incident.blocked", 1, EventSchemas::addCause)));
 
   private static final int FIRST_VERSION = 1;
+
+  /** The evidence of first versions, by failure kind. It must not follow later wording. */
+  private static final Map<String, String> FAILURE_EVIDENCE =
+      Map.of(
+          "REFUSED", "refuses connections(?! but)",
+          "BLOCKED", "refuses connections but",
+          "RESET", "closes every connection",
+          "TIMED_OUT", "is not responding",
+          "UNROUTABLE", "has no network route",
+          "UNRESOLVED", "has a host name that does not resolve");
 
   /**
    * One change of a payload's shape.
    *
    * @param from the version it makes the next one of
-   * @param change gets the payload as it was and returns another
+   * @param change gets the payload as it was and the event's reason, and returns another payload
    */
-  public record Upcaster(String type, int from, UnaryOperator<Map<String, Object>> change) {}
+  public record Upcaster(
+      String type, int from, BiFunction<Map<String, Object>, String, Map<String, Object>> change) {
+    public Upcaster(String type, int from, UnaryOperator<Map<String, Object>> change) {
+      this(type, from, (payload, _) -> change.apply(payload));
+    }
+  }
 
   private final Map<String, List<Upcaster>> upcasters;
 
@@ -65,14 +84,39 @@ public final class EventSchemas {
    *
    * @param version the stored version
    */
-  public Map<String, Object> upcast(String type, int version, Map<String, Object> payload) {
+  public Map<String, Object> upcast(
+      String type, int version, String reason, Map<String, Object> payload) {
     Map<String, Object> upcastPayload = payload;
     for (Upcaster upcaster : upcasters.getOrDefault(type, List.of())) {
       if (upcaster.from() >= version) {
-        upcastPayload = upcaster.change().apply(upcastPayload);
+        upcastPayload = upcaster.change().apply(upcastPayload, reason);
       }
     }
     return upcastPayload;
+  }
+
+  /** First versions state the cause of a failure only as text. */
+  private static Map<String, Object> addCause(Map<String, Object> payload, String reason) {
+    Map<String, Object> converted = new HashMap<>(payload);
+    converted.put("shut_down", reason.contains("the primary was shut down normally"));
+    if (payload.get("evidence") instanceof String evidence) {
+      converted.put("automatic", reason.startsWith(evidence));
+      FAILURE_EVIDENCE.forEach((kind, pattern) -> {
+        if (evidence.matches("(?s)\\S+ " + pattern + ".*")) {
+          converted.put("failure", kind);
+        }
+      });
+    }
+    return converted;
+  }
+
+  /** Earlier versions recommend an evacuation only in the text of a degradation's action. */
+  private static Map<String, Object> addEvacuation(Map<String, Object> payload) {
+    Map<String, Object> converted = new HashMap<>(payload);
+    if (payload.get("action") instanceof String action) {
+      converted.put("evacuate", action.startsWith("Evacuate"));
+    }
+    return converted;
   }
 
   /** Views of clusters from before these had tags. */

@@ -22,7 +22,11 @@ public final class DegradationEvents {
             FaultScope.valueOf(text(event, "scope")), texts(event, "regions"), text(event, "name"));
     return Optional.of(
         new Degradation(
-            location, text(event, "evidence"), text(event, "effect"), text(event, "action")));
+            location,
+            text(event, "evidence"),
+            text(event, "effect"),
+            text(event, "action"),
+            Boolean.TRUE.equals(event.payload().get("evacuate"))));
   }
 
   /** Returns the streams of the affected clusters. */

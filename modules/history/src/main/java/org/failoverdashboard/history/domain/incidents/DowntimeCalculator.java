@@ -11,7 +11,7 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.domain.incidents.TimeRanges.Range;
 
 /** Computes the write downtime of a cluster from its incidents. */
-final class DowntimeCalculator {
+public final class DowntimeCalculator {
 
   private DowntimeCalculator() {}
 
@@ -23,11 +23,17 @@ final class DowntimeCalculator {
   static Duration totalDowntime(List<Incident> incidents, TimeRanges monitoredRanges, Instant now) {
     List<Range> outageRanges =
         incidents.stream()
+            .filter(incident -> !incident.falseAlarm())
             .flatMap(incident ->
                 Stream.concat(
                     beforeRelapses(incident).stream(), outageRange(incident, now).stream()))
             .toList();
     return new TimeRanges(outageRanges).intersect(monitoredRanges).length();
+  }
+
+  /** Returns the downtime of one incident, as the reliability report counts it. */
+  public static Duration downtime(Incident incident, Instant now) {
+    return totalDowntime(List.of(incident), TimeRanges.between(Instant.EPOCH, now), now);
   }
 
   /** Returns the outages that a relapse followed. The time between them is no downtime. */
@@ -56,19 +62,10 @@ final class DowntimeCalculator {
   /** Returns the last outage; empty for a switchover that has not blocked writes. */
   static Optional<Range> outageRange(Incident incident, Instant now) {
     Optional<Instant> startedAt =
-        isPlanned(incident)
+        incident.planned()
             ? incident.reached(IncidentPhase.QUIESCED)
             : Optional.of(lastOutageStart(incident));
     return startedAt.map(from -> new Range(from, max(from, outageEnd(incident, from, now))));
-  }
-
-  /** A drill is either a switchover or an injected fault. */
-  private static boolean isPlanned(Incident incident) {
-    return switch (incident.kind()) {
-      case FAILOVER, STALL, DEGRADATION -> false;
-      case SWITCHOVER -> true;
-      case DRILL -> incident.reached(IncidentPhase.REQUESTED).isPresent();
-    };
   }
 
   private static Instant outageEnd(Incident incident, Instant from, Instant now) {

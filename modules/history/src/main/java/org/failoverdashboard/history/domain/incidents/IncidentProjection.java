@@ -17,11 +17,13 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incident.Assignee;
+import org.failoverdashboard.history.api.incidents.Incident.FailureCause;
 import org.failoverdashboard.history.api.incidents.Incident.Kind;
 import org.failoverdashboard.history.api.incidents.Incident.LossReview;
 import org.failoverdashboard.history.api.incidents.Incident.Phase;
 import org.failoverdashboard.history.api.incidents.Incident.State;
 import org.failoverdashboard.history.api.incidents.ReplayWait;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the state of an incident from its events. */
@@ -51,6 +53,10 @@ public final class IncidentProjection {
 
     @Nullable String textField(String field) {
       return event.payload().get(field) instanceof String text ? text : null;
+    }
+
+    boolean flag(String field) {
+      return Boolean.TRUE.equals(event.payload().get(field));
     }
 
     @Nullable Long numberField(String field) {
@@ -153,6 +159,7 @@ public final class IncidentProjection {
     Optional<LossReview> review = ClosureEvents.lossReview(events);
     String oldPrimary = startStep.map(step -> step.textField("primary")).orElse(null);
     Loss loss = loss(steps, events, oldPrimary);
+    List<Phase> phases = steps.stream().map(step -> toPhase(step, startedAt)).toList();
     return new Incident(
         id,
         firstEvent.cluster().orElse(""),
@@ -170,7 +177,7 @@ public final class IncidentProjection {
             .orElse(null),
         writableStep.map(step -> rtoMs(steps, step, startedAt)).orElse(null),
         loss.bytes(),
-        steps.stream().map(step -> toPhase(step, startedAt)).toList(),
+        phases,
         loss.excluded(),
         state == State.BLOCKED ? actsAt(decisiveStep) : null,
         assignee(events),
@@ -189,7 +196,28 @@ public final class IncidentProjection {
         DegradationEvents.degradation(firstEvent).orElse(null),
         replayWait,
         loss.unverified(),
-        loss.transactions());
+        loss.transactions(),
+        Incident.isPlanned(kind, phases),
+        state == State.RECOVERED
+            && steps.stream()
+                .filter(step -> step.phase() == IncidentPhase.RECOVERED)
+                .allMatch(step -> step.flag("false_alarm")),
+        cause(steps).orElse(null));
+  }
+
+  /** A blocked failover states a cause only if the primary is confirmed to be down. */
+  private static Optional<FailureCause> cause(List<Step> steps) {
+    return lastStep(steps, IncidentPhase.CONFIRMED)
+        .or(() ->
+            steps.reversed().stream().filter(it -> it.textField("failure") != null).findFirst())
+        .map(step ->
+            new FailureCause(
+                Arrays.stream(FailureKind.values())
+                    .filter(it -> StoredNames.of(it).equals(step.textField("failure")))
+                    .findFirst()
+                    .orElse(null),
+                steps.stream().anyMatch(it -> it.flag("shut_down")),
+                step.flag("automatic")));
   }
 
   /** Corrects the estimate of the promotion with what the former primary's WAL has shown. */
@@ -201,9 +229,7 @@ public final class IncidentProjection {
       return new Loss(knownBytes, false, false, WalReportEvents.lostTransactions(events));
     }
     boolean needsInspection =
-        lossAssessmentStep(steps)
-            .filter(step -> Boolean.TRUE.equals(step.event().payload().get("loss_unverified")))
-            .isPresent();
+        lossAssessmentStep(steps).filter(step -> step.flag("loss_unverified")).isPresent();
     if (needsInspection && WalReportEvents.foundNoCommits(events, oldPrimary)) {
       return new Loss(0L, true, false, 0L);
     }

@@ -79,6 +79,7 @@ public record ReliabilityProjection(
         incidents.stream()
             .filter(incident -> incident.kind() == Kind.FAILOVER || incident.kind() == Kind.STALL)
             .filter(incident -> incident.endedAt() != null && incident.state() != State.CLOSED)
+            .filter(incident -> !incident.falseAlarm())
             .map(ReliabilityProjection::durationMs)
             .toList();
     return recoveryTimesMs.isEmpty()

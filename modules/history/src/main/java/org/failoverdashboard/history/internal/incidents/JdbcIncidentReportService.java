@@ -18,6 +18,7 @@ import org.failoverdashboard.history.api.incidents.IncidentReport;
 import org.failoverdashboard.history.api.incidents.IncidentReport.NodeLag;
 import org.failoverdashboard.history.api.incidents.IncidentReportService;
 import org.failoverdashboard.history.domain.events.StoredEvent;
+import org.failoverdashboard.history.domain.incidents.DowntimeCalculator;
 import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.ReportProjection;
 import org.failoverdashboard.history.internal.events.EventReader;
@@ -87,6 +88,7 @@ public final class JdbcIncidentReportService implements IncidentReportService {
     ReportProjection projection = ReportProjection.of(events, concurrentEvents);
     return new IncidentReport(
         incident,
+        DowntimeCalculator.downtime(incident, time.now()),
         windowStart,
         to,
         projection.timeline(),

@@ -313,9 +313,18 @@ class RegionFailureDetectorTest {
   /** Returns a drill that a user requested. */
   static Incident requestedDrill(String cluster, long rtoMs) {
     Incident.Phase requestPhase = phase(IncidentPhase.REQUESTED, START_TIME, "to see");
-    return asDrill(
-        incident(
-            cluster, "eu-1", Incident.State.RESOLVED, START_TIME, START_TIME, rtoMs, requestPhase));
+    return with(
+        asDrill(
+            incident(
+                cluster,
+                "eu-1",
+                Incident.State.RESOLVED,
+                START_TIME,
+                START_TIME,
+                rtoMs,
+                requestPhase)),
+        Incident::planned,
+        true);
   }
 
   static Incident asDrill(Incident incident) {

@@ -15,7 +15,11 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incident.Phase;
 import org.failoverdashboard.history.api.incidents.Incident.State;
 import org.failoverdashboard.history.api.incidents.ReplayWait;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class IncidentProjectionTest {
   private final TestEvents events = new TestEvents();
@@ -42,6 +46,45 @@ class IncidentProjectionTest {
     assertThat(incident.newPrimary()).isNull();
     assertThat(incident.rtoMs()).isNull();
     assertThat(incident.rpoBytes()).isNull();
+  }
+
+  /** Each phase lasts one second. A flag follows a colon. */
+  @ParameterizedTest
+  @CsvSource({
+    "FAILOVER, SUSPECTED RECOVERED:false_alarm, false, true, , 0",
+    "FAILOVER, SUSPECTED BLOCKED RECOVERED:false_alarm, false, true, , 0",
+    "FAILOVER, SUSPECTED RECOVERED, false, false, , 1",
+    "FAILOVER, SUSPECTED BLOCKED:failure RECOVERED, false, false, REFUSED, 2",
+    "FAILOVER, SUSPECTED RECOVERED SUSPECTED RECOVERED:false_alarm, false, false, , 2",
+    "FAILOVER, SUSPECTED CONFIRMED:failure WRITABLE STREAMING_AGAIN, false, false, REFUSED, 2",
+    "STALL, SUSPECTED BLOCKED RECOVERED, false, false, , 2",
+    "DRILL, SUSPECTED CONFIRMED:failure WRITABLE STREAMING_AGAIN, false, false, REFUSED, 2",
+    "DRILL, REQUESTED QUIESCED WRITABLE STREAMING_AGAIN, true, false, , 1",
+    "SWITCHOVER, REQUESTED QUIESCED RESTORED, true, false, , 1",
+    "SWITCHOVER, REQUESTED RESTORED, true, false, , 0"
+  })
+  void statesTheFactsAndDowntimeOfEachCourse(
+      String kind,
+      String course,
+      boolean planned,
+      boolean falseAlarm,
+      @Nullable FailureKind failure,
+      long downtimeSeconds) {
+    for (String step : course.split(" ", -1)) {
+      String[] parts = (step + ":none").split(":", -1);
+      addPhase(
+          IncidentPhase.valueOf(parts[0]),
+          1000 * history.size(),
+          Map.of("kind", kind, parts[1], parts[1].equals("failure") ? "REFUSED" : true));
+    }
+
+    Incident incident = incident();
+    assertThat(incident.planned()).isEqualTo(planned);
+    assertThat(incident.falseAlarm()).isEqualTo(falseAlarm);
+    assertThat(incident.cause())
+        .isEqualTo(failure == null ? null : new Incident.FailureCause(failure, false, false));
+    assertThat(DowntimeCalculator.downtime(incident, TestEvents.START_TIME.plusSeconds(60)))
+        .hasSeconds(downtimeSeconds);
   }
 
   @Test

@@ -8,16 +8,16 @@ import java.time.Duration;
  * @param cause what was measured
  * @param effect the effect on commits
  * @param action the recommended action
+ * @param evacuate whether that action is to evacuate the region
  */
-public record Degradation(FaultLocation location, String cause, String effect, String action) {
+public record Degradation(
+    FaultLocation location, String cause, String effect, String action, boolean evacuate) {
   /** A shorter suspicion or stall is a symptom of the degradation, and no incident of its own. */
   public static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 
-  /** Begins the action if an evacuation is recommended. The pages test for it too. */
-  public static final String EVACUATE = "Evacuate";
-
-  public boolean recommendsEvacuation() {
-    return action.startsWith(EVACUATE);
+  /** Creates a degradation for which no evacuation is recommended. */
+  public Degradation(FaultLocation location, String cause, String effect, String action) {
+    this(location, cause, effect, action, false);
   }
 
   public String summary() {

@@ -3,6 +3,7 @@ package org.failoverdashboard.monitoring.domain.links;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.text.UnitFormat;
@@ -33,7 +34,13 @@ public record FaultDescriber(List<ClusterObservations> clusters, EvacuationAdvis
             .toList();
     return new NetworkFault(
         new Degradation(
-            location, cause(fault), effect(location, affected), action(location, affected)),
+            location,
+            cause(fault),
+            effect(location, affected),
+            action(location, affected),
+            location.scope() == FaultScope.REGION
+                && verdict(location.regions().getFirst()).orElse(null)
+                    == EvacuationAdvisor.Verdict.HELPS),
         affected.stream().map(Cluster::name).sorted().toList(),
         location.scope() == FaultScope.REGION
             || (location.scope().opensIncident() && fault.alternatives().size() == 1),
@@ -161,16 +168,20 @@ public record FaultDescriber(List<ClusterObservations> clusters, EvacuationAdvis
     };
   }
 
-  private String regionAction(String region) {
-    String askProvider = " Ask the region's provider to check the network.";
+  private Optional<EvacuationAdvisor.Verdict> verdict(String region) {
     return clusters.stream()
         .filter(it ->
             it.primary().filter(primary -> primary.node().region().equals(region)).isPresent())
         .map(it -> advisor.verdict(it, region))
-        .min(Comparator.naturalOrder())
+        .min(Comparator.naturalOrder());
+  }
+
+  private String regionAction(String region) {
+    String askProvider = " Ask the region's provider to check the network.";
+    return verdict(region)
         .map(verdict ->
             switch (verdict) {
-              case HELPS -> Degradation.EVACUATE + " " + region + ".";
+              case HELPS -> "Evacuate " + region + ".";
               case NO_DESTINATION ->
                   "Too few standbys in other regions are measured as healthy for an evacuation to help."
                       + askProvider;
