@@ -5,10 +5,12 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.common.GroupStatus;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.web.https.ServedCertificate;
 import org.failoverdashboard.web.operations.ReadinessResource.ReadinessItem;
@@ -143,13 +145,8 @@ final class ChecklistRules {
     return switch (item) {
       case PROTECTION -> protection(facts.readiness());
       case QUORUM -> quorum(facts, installation);
-      case CLIENTS -> clients(facts);
-      case WAL_ARCHIVE ->
-          facts.archives()
-              ? done("WAL archiving is configured.")
-              : new Result(
-                  "No node archives WAL, so there is no point-in-time recovery.",
-                  "Set archive_mode and archive_command on every node.");
+      case CLIENTS -> finding(facts, Trait.MISROUTES_CLIENTS).orElseGet(() -> clients(facts));
+      case WAL_ARCHIVE -> finding(facts, Trait.BREAKS_ARCHIVE).orElseGet(() -> archive(facts));
       case DRILL ->
           facts.lastDrill() != null
               ? done("A drill or switchover has succeeded.")
@@ -157,6 +154,22 @@ final class ChecklistRules {
                   "No drill or switchover has succeeded yet.",
                   "With the applications connected, run 'failover setup HOST --drill on'.");
     };
+  }
+
+  /** An item is never done while readiness reports the opposite. */
+  private static Optional<Result> finding(ClusterFacts facts, Trait trait) {
+    return facts.readiness().findings().stream()
+        .filter(it -> it.has(trait))
+        .findFirst()
+        .map(it -> new Result(it.consequence(), it.remedy()));
+  }
+
+  private static Result archive(ClusterFacts facts) {
+    return facts.archives()
+        ? done("WAL archiving is configured.")
+        : new Result(
+            "No node archives WAL, so there is no point-in-time recovery.",
+            "Set archive_mode and archive_command on every node.");
   }
 
   private static Result https(InstallationFacts facts, Instant now) {

@@ -9,7 +9,10 @@ import java.util.UUID;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.common.GroupStatus;
+import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.api.FailoverVerdict;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.failover.api.FailureScope;
 import org.failoverdashboard.web.checklist.ChecklistRules.ClusterFacts;
 import org.failoverdashboard.web.checklist.ChecklistRules.InstallationFacts;
@@ -118,6 +121,22 @@ class ChecklistRulesTest {
             "One instance alone can confirm a failure.");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "archiving-stopped, wal-archive",
+    "archiving-fails, wal-archive",
+    "primary-unrouted, clients"
+  })
+  void findingOpensItsItem(String check, String item) {
+    Condition condition = ReadinessTable.find(check).orElseThrow();
+    Finding finding = new Finding(condition, condition.severity(), null, "It is broken.");
+
+    assertThat(ChecklistRules.ofCluster(cluster(true, 1, finding), installation(1, null, false)))
+        .filteredOn(it -> !it.done())
+        .extracting(ChecklistItem::id)
+        .containsExactly(item);
+  }
+
   private static List<String> open(List<String> warnings, List<String> untested, Instant backup) {
     GroupStatus group = new GroupStatus(NOW, true, "", warnings, 1, 15, List.of(), true);
     InstallationFacts facts =
@@ -139,7 +158,7 @@ class ChecklistRulesTest {
         .toList();
   }
 
-  private static ClusterFacts cluster(boolean automatic, int instances) {
+  private static ClusterFacts cluster(boolean automatic, int instances, Finding... findings) {
     FailureCoverage host =
         new FailureCoverage(
             FailureScope.HOST,
@@ -159,7 +178,7 @@ class ChecklistRulesTest {
             false,
             false,
             NOW,
-            List.of(),
+            List.of(findings),
             verdict,
             null,
             List.of(),

@@ -1,8 +1,6 @@
 package org.failoverdashboard.alerting.domain;
 
-import static org.failoverdashboard.monitoring.api.views.NodeState.LAGGING;
 import static org.failoverdashboard.monitoring.api.views.NodeState.MAINTENANCE;
-import static org.failoverdashboard.monitoring.api.views.NodeState.STREAMING;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -98,7 +96,7 @@ public record ClusterAlertFacts(
   }
 
   static boolean isStreaming(NodeView node) {
-    return node.state() == STREAMING || node.state() == LAGGING;
+    return node.state().isStreaming(false);
   }
 
   /** Creates a match in the primary's region. */
