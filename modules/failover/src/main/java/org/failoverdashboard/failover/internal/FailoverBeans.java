@@ -6,12 +6,13 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.Actor;
@@ -20,7 +21,6 @@ import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.ClusterDependents;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.domain.MassFailureDetector;
@@ -52,6 +52,7 @@ import org.failoverdashboard.failover.internal.operations.OperationValidator;
 import org.failoverdashboard.failover.internal.readiness.DeploymentInspector;
 import org.failoverdashboard.failover.internal.readiness.OwnershipMarkerWriter;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
+import org.failoverdashboard.failover.internal.readiness.ReadinessInputs;
 import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
 import org.failoverdashboard.failover.internal.readiness.SafeguardStore;
 import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
@@ -259,12 +260,26 @@ final class FailoverBeans {
       Event<ReadinessChanged> changes,
       ThreadFactory threads,
       Time time) {
+    Function<Cluster, ReadinessInputs> inputs =
+        cluster ->
+            new ReadinessInputs(
+                Stream.concat(
+                        clients.get().problems(cluster.id()).stream(),
+                        polls.problems(cluster).stream())
+                    .toList(),
+                archiveGaps.gaps(cluster.id()),
+                archiveGaps.unarchivedSegments(cluster.id()),
+                dependents.of(cluster.id()),
+                safeguards.get().expected(cluster.id()),
+                views.cluster(cluster.name()).map(ClusterView::nodes).orElse(List.of()),
+                slots.get().slotNames());
     ReadinessMonitor readiness =
         new ReadinessMonitor(
             connections,
             monitoring,
             snapshots::ifPrimaryLost,
             () -> deployment.facts(snapshots.layout()),
+            inputs,
             hosts,
             ownership::of,
             managers,
@@ -275,21 +290,6 @@ final class FailoverBeans {
             threads,
             time);
     snapshots.useReadiness(readiness::cached);
-    readiness.includeDependents(dependents::of);
-    readiness.includeArchiveGaps(archiveGaps::gaps);
-    readiness.includeUnarchivedSegments(archiveGaps::unarchivedSegments);
-    readiness.includeNodeViews(
-        cluster -> views.cluster(cluster.name()).map(ClusterView::nodes).orElse(List.of()));
-    readiness.includeSafeguards(cluster -> safeguards.get().expected(cluster));
-    readiness.includeSlotNames(() -> slots.get().slotNames());
-    readiness.includeClientProblems(cluster -> {
-      List<ClientProblem> problems = new ArrayList<>(clients.get().problems(cluster));
-      monitoring
-          .cluster(cluster)
-          .ifPresent(
-              observed -> problems.addAll(polls.problems(observed.observations().cluster())));
-      return problems;
-    });
     return readiness;
   }
 

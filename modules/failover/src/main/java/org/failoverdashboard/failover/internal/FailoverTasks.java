@@ -30,6 +30,7 @@ import org.failoverdashboard.failover.internal.operations.DefaultSwitchoverSched
 import org.failoverdashboard.failover.internal.operations.DrillSwitchback;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
 import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
+import org.failoverdashboard.failover.internal.readiness.ReadinessScheduler;
 import org.failoverdashboard.failover.internal.readiness.SafeguardStore;
 import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.servers.ConsumerProtectionReconciler;
@@ -51,7 +52,8 @@ record FailoverTasks(
   FailoverTasks {}
 
   @Produces
-  List<PeriodicTask> supervision(FenceMonitor fences, InstanceLoad load) {
+  List<PeriodicTask> supervision(
+      FenceMonitor fences, ReadinessScheduler checks, InstanceLoad load) {
     BooleanSupplier warmUpDue = load.deferrable();
     BooleanSupplier readinessDue = load.deferrable();
     return List.of(
@@ -60,7 +62,7 @@ record FailoverTasks(
         task("warm-up-failover", Duration.ofMillis(500), supervisors::warmUp)
             .triggeredBy(Trigger.VIRTUAL_THREAD)
             .when(() -> isInventoryCurrent() && warmUpDue.getAsBoolean()),
-        task("check-readiness", ReadinessMonitor.TICK_INTERVAL, readiness::checkDueClusters)
+        task("check-readiness", ReadinessScheduler.TICK_INTERVAL, checks::checkDueClusters)
             .triggeredBy(Trigger.VIRTUAL_THREAD)
             .when(() -> isInventoryCurrent() && ownership.known() && readinessDue.getAsBoolean()),
         task("check-failover-log", Duration.ofSeconds(5), supervisors::dryRunRecords),

@@ -16,6 +16,7 @@ import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.internal.hosts.FakeHostScript;
 import org.failoverdashboard.failover.internal.hosts.HostMonitor;
+import org.failoverdashboard.failover.internal.readiness.ReadinessInputs;
 import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.fixtures.NodeFixtures;
@@ -73,6 +74,7 @@ final class FailoverPredictorTest implements FakeLeaderInstance, NodeConnections
         this,
         observed -> FakeLeaderInstance.snapshot(observed, time.nanoTime()),
         () -> new DeploymentFacts(true, true, true, null, null),
+        _ -> ReadinessInputs.NONE,
         new HostMonitor(new FakeHostScript(), FakeLeaderInstance::sameThreadRunner, time),
         _ -> OwnershipRecord.of(new UUID(0, 9)),
         ManagerClient.NONE,

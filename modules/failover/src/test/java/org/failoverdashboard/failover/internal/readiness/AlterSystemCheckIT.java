@@ -67,6 +67,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
   private LabNode standby;
   private LabServers.Connections connections;
   private ReadinessMonitor monitor;
+  private ReadinessScheduler scheduler;
   private Duration clockOffset = Duration.ZERO;
 
   @BeforeEach
@@ -86,6 +87,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
             this,
             observed -> FakeLeaderInstance.snapshot(observed, nanoTime()),
             () -> new DeploymentFacts(true, true, true, null, null),
+            _ -> ReadinessInputs.NONE,
             new HostMonitor(new FakeHostScript(), Thread.ofVirtual().factory(), new SystemTime()),
             cluster -> OwnershipRecord.of(INSTALLATION_ID),
             ManagerClient.NONE,
@@ -95,6 +97,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
             changed -> {},
             FakeLeaderInstance::sameThreadRunner,
             this);
+    scheduler = new ReadinessScheduler(monitor, this, FakeLeaderInstance::sameThreadRunner, this);
   }
 
   /** Runs before the servers stop. */
@@ -177,7 +180,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
 
   private void recheck() {
     monitor.invalidate(CLUSTER_ID);
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
   }
 
   private List<Finding> alterSystemFindings() {

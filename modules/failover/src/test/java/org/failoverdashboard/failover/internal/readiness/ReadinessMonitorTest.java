@@ -85,6 +85,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
           this,
           observed -> FakeLeaderInstance.snapshot(observed, nanoTime()),
           () -> new DeploymentFacts(true, true, true, null, null),
+          _ -> ReadinessInputs.NONE,
           new HostMonitor(hostScript, FakeLeaderInstance::sameThreadRunner, this),
           cluster -> OwnershipRecord.of(new UUID(0, 9)),
           new DeclaredPatroni(),
@@ -94,14 +95,16 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
           changes::add,
           FakeLeaderInstance::sameThreadRunner,
           this);
+  private final ReadinessScheduler scheduler =
+      new ReadinessScheduler(monitor, this, FakeLeaderInstance::sameThreadRunner, this);
 
   @Test
   void checksNewClusterAtOnceThenPeriodically() {
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     assertThat(inspectedNodes).containsExactlyInAnyOrder("alpha", "beta");
 
     for (int round = 0; round < 60; round++) {
-      monitor.checkDueClusters();
+      scheduler.checkDueClusters();
     }
     assertThat(inspectedNodes).containsExactlyInAnyOrder("alpha", "beta", "alpha", "beta");
   }
@@ -109,19 +112,19 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   @Test
   void delaysFirstCheckUntilEveryNodeWasProbed() {
     unprobedNodes.add("beta");
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     assertThat(inspectedNodes).isEmpty();
 
     unprobedNodes.clear();
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     assertThat(inspectedNodes).isNotEmpty();
   }
 
   @Test
   void rechecksChangedClusterAtOnce() {
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     nodes = List.of(node("alpha", 1), node("gamma", 3));
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
 
     assertThat(inspectedNodes).contains("gamma");
   }
@@ -129,20 +132,20 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   @Test
   void rechecksReadinessWhenServerRecovers() {
     respondingNodes.add("alpha");
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     inspectedNodes.clear();
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     assertThat(inspectedNodes).isEmpty();
 
     respondingNodes.add("beta");
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     assertThat(inspectedNodes).contains("beta");
   }
 
   @Test
   void operationIgnoresReadinessCheckedBeforeServerRecovered() throws InterruptedException {
     respondingNodes.add("alpha");
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     inspectedNodes.clear();
 
     respondingNodes.add("beta");
@@ -156,22 +159,22 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   void rechecksReadinessWhenClusterBecomesHealthy() {
     respondingNodes.addAll(List.of("alpha", "beta"));
     diagnosisKind = Kind.NO_PRIMARY;
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     inspectedNodes.clear();
 
     diagnosisKind = Kind.HEALTHY;
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     assertThat(inspectedNodes).contains("alpha", "beta");
 
     inspectedNodes.clear();
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     assertThat(inspectedNodes).isEmpty();
   }
 
   @Test
   void retriesInspectionOfServerThatRespondsToMonitoring() {
     respondingNodes.add("beta");
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
 
     assertThat(inspectedNodes).containsExactlyInAnyOrder("alpha", "beta", "beta");
     assertThat(timeouts.get("alpha"))
@@ -182,7 +185,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
 
   @Test
   void manualFailoverInspectsBlockedStandbysAgain() throws InterruptedException {
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     inspectedNodes.clear();
     diagnosisKind = Kind.PRIMARY_DEAD;
     wrongPasswords.add("beta");
@@ -198,7 +201,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   void skipsChecksWhilePrimaryIsLost() {
     diagnosisKind = Kind.PRIMARY_SUSPECTED;
 
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
 
     assertThat(inspectedNodes).isEmpty();
   }
@@ -225,7 +228,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     wrongPasswords.clear();
 
     nanos += Duration.ofSeconds(4).toNanos();
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
 
     assertThat(monitor.cached(cluster).findings())
         .extracting(Finding::check)
@@ -246,19 +249,19 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   void rechecksLastingBlockerOnlyOnce() throws InterruptedException {
     findNewBlocker();
     inspectedNodes.clear();
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     assertThat(inspectedNodes).isEmpty();
 
     for (int tick = 0; tick < 3; tick++) {
       nanos += Duration.ofSeconds(4).toNanos();
-      monitor.checkDueClusters();
+      scheduler.checkDueClusters();
     }
 
     assertThat(inspectedNodes).containsExactlyInAnyOrder("alpha", "beta");
   }
 
   private ClusterId findNewBlocker() throws InterruptedException {
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     nanos += Duration.ofSeconds(4).toNanos();
     wrongPasswords.add("alpha");
     assertThat(monitor.checkNow(observeCluster()).findings())
@@ -331,12 +334,12 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   void ownershipIsUnknownUntilAServerResponds() throws InterruptedException {
     assertThat(monitor.cached(CLUSTER).ownership()).isEqualTo(Ownership.UNKNOWN);
     respondingNodes.add("beta");
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
     assertThat(monitor.cached(CLUSTER).ownership()).isEqualTo(Ownership.UNKNOWN);
 
     standbyResponseTime = Duration.ZERO;
     nanos += Duration.ofSeconds(4).toNanos();
-    monitor.checkDueClusters();
+    scheduler.checkDueClusters();
 
     assertThat(monitor.cached(CLUSTER).ownership()).isEqualTo(Ownership.OURS);
   }
@@ -367,7 +370,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     duringNextInspection =
         () -> {
           wrongPasswords.add("beta");
-          monitor.checkDueClusters();
+          scheduler.checkDueClusters();
         };
 
     monitor.checkNow(observeCluster());
