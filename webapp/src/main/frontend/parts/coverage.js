@@ -6,12 +6,12 @@ import { badge } from "../lib/icons.js";
 import { table } from "./what-if.js";
 
 const AUTOMATIC = { word: "Automatic", icon: "healthy", tone: "good" };
-const MANUAL = { word: "Manual", icon: "warning", tone: "warning" };
+const WORDS = { AUTOMATIC: "Automatic promotion", ATTEMPTED: "Attempted, may fail", MANUAL: "Manual" };
 const UNVERIFIED = { word: "Not verified", icon: "unknown", tone: "unknown" };
 
-function look({ automatic, verified }) {
+function look({ promotion, automatic, verified }) {
   if (!verified) return UNVERIFIED;
-  return automatic ? AUTOMATIC : MANUAL;
+  return automatic ? AUTOMATIC : { word: WORDS[promotion], icon: "warning", tone: "warning" };
 }
 
 const when = (at) => (at ? since(at, Date.now()) : "not recently");
@@ -28,10 +28,8 @@ const row = (item) =>
     cell("Last proved", when(item.last_proved_at)),
   );
 
-/** A cluster that is not ready has one cause for all rows, and the verdict already gives it. */
-export const coverage = ({ verdict, coverage: rows = [], last_drill_at: drill }) =>
+export const coverage = ({ coverage: rows = [], last_drill_at: drill }) =>
   rows.length > 0 &&
-  verdict.state === "READY" &&
   h(
     "div",
     { "data-key": "coverage", class: "coverage" },

@@ -19,6 +19,8 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.core.api.PromotionForecast;
+import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.core.domain.CandidateSelector;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.api.InstanceRegistry;
@@ -44,6 +46,7 @@ public class ExplainResource {
    * The REST representation of a predicted decision.
    *
    * @param losesPrimary whether the scenario includes the primary
+   * @param promotion null if the primary survives
    * @param whyFirst why the first candidate ranks above the next; null if there is only one
    * @param actsInMs the delay before the automatic failover; null if it is immediate or needs an
    *     operator
@@ -54,6 +57,7 @@ public class ExplainResource {
       String cluster,
       boolean losesPrimary,
       DecisionItem decision,
+      @Nullable PromotionMode promotion,
       @Nullable String whyFirst,
       @Nullable Long actsInMs,
       @Nullable String writesWait,
@@ -173,17 +177,19 @@ public class ExplainResource {
 
   static ExplanationItem toItem(FailoverPrediction prediction, List<Incident> incidents) {
     String cluster = prediction.cluster().name();
+    PromotionForecast forecast = prediction.forecast();
     List<Incident> similarIncidents =
         incidents.stream().filter(it -> !RegionMovePreview.isPlanned(it)).toList();
     return new ExplanationItem(
         cluster,
         prediction.losesPrimary(),
         DecisionItem.of(prediction.decision()),
+        prediction.losesPrimary() ? forecast.mode() : null,
         CandidateSelector.whyFirst(
             prediction.decision().candidates(), prediction.cluster().policy()),
-        prediction.actsIn() == null ? null : prediction.actsIn().toMillis(),
+        forecast.actsIn() == null ? null : forecast.actsIn().toMillis(),
         prediction.writesWait(),
-        OutageEstimate.of(cluster, prediction.failsOver(), similarIncidents)
+        OutageEstimate.of(cluster, forecast.mode() != PromotionMode.MANUAL, similarIncidents)
             .plusReplayOf(prediction.replayBacklogs()));
   }
 }

@@ -10,8 +10,10 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.core.api.FailoverVerdict;
+import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.PromotionForecast;
+import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.api.FailureScope;
 import org.failoverdashboard.failover.api.RegionComponents;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * What one kind of failure would mean for a cluster now.
  *
  * @param failure the failure, for display
+ * @param promotion whether a failover would start
  * @param automatic whether writes would resume without an operator
  * @param verified false if that depends on the unknown region of an instance
  * @param recovery what would happen, or what prevents it
@@ -36,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public record FailureCoverage(
     FailureScope scope,
     String failure,
+    PromotionMode promotion,
     boolean automatic,
     boolean verified,
     String recovery,
@@ -51,25 +55,29 @@ public record FailureCoverage(
   static FailureCoverage assess(
       FailureScope scope,
       FailoverPrediction prediction,
-      FailoverVerdict verdict,
       RegionComponents components,
       List<Incident> incidents) {
     Cluster cluster = prediction.cluster();
-    Optional<String> obstacle =
-        findLostComponent(components)
-            .filter(_ ->
-                scope == FailureScope.REGION
-                    && verdict.state() == FailoverVerdict.FailoverState.READY)
-            .or(() -> findObstacle(prediction, verdict));
+    PromotionForecast forecast = prediction.forecast();
+    Optional<String> lostComponent =
+        findLostComponent(components).filter(_ -> scope == FailureScope.REGION);
+    PromotionMode promotion = lostComponent.isPresent() ? PromotionMode.MANUAL : forecast.mode();
+    boolean manual = promotion == PromotionMode.MANUAL;
+    String problem = manual ? "" : describeProblem(prediction);
+    boolean automatic = !manual && problem.isEmpty();
     boolean verified = scope != FailureScope.REGION || components.instancesElsewhere() > 0;
     List<Incident> evidenceIncidents =
         incidents.stream().filter(it -> verified && provesCoverage(it, scope, cluster)).toList();
-    Long measuredMs =
-        OutageEstimate.of(cluster.name(), obstacle.isEmpty(), evidenceIncidents).durationMs();
+    Long measuredMs = OutageEstimate.of(cluster.name(), automatic, evidenceIncidents).durationMs();
     String conditionSuffix =
-        verified
+        verified || manual
             ? ""
-            : " if Failover Dashboard runs in another region; set FAILOVER_INSTANCE_REGION to confirm that";
+            : "; this needs Failover Dashboard in another region, so set FAILOVER_INSTANCE_REGION to confirm that";
+    String outage =
+        automatic
+            ? describeOutage(failoverDelay(scope, prediction), measuredMs)
+                + ReplayBacklog.outageClause(prediction.replayBacklogs())
+            : "may last until the cause is fixed";
     return new FailureCoverage(
         scope,
         switch (scope) {
@@ -77,17 +85,12 @@ public record FailureCoverage(
           case HOST -> "The host is lost";
           case REGION -> "The region is lost";
         },
-        obstacle.isEmpty(),
-        verified || obstacle.isPresent(),
-        obstacle.orElseGet(() ->
-            prediction.decision().bestCandidate().map(it -> it.node().name()).orElse("a standby")
-                + " is promoted"
-                + conditionSuffix),
+        promotion,
+        automatic,
+        verified || manual,
+        lostComponent.orElseGet(forecast::describe) + conditionSuffix + problem,
         describeDataLoss(prediction.decision().loss()),
-        obstacle.isPresent()
-            ? "until an operator acts"
-            : describeOutage(failoverDelay(scope, prediction), measuredMs)
-                + ReplayBacklog.outageClause(prediction.replayBacklogs()),
+        manual ? "until an operator acts" : outage,
         measuredMs,
         evidenceIncidents.isEmpty() ? null : evidenceIncidents.getFirst().startedAt());
   }
@@ -102,15 +105,15 @@ public record FailureCoverage(
         : Optional.empty();
   }
 
-  private static Optional<String> findObstacle(
-      FailoverPrediction prediction, FailoverVerdict verdict) {
-    if (verdict.state() != FailoverVerdict.FailoverState.READY) {
-      return Optional.of("the cluster is not ready for failover");
+  /** Returns why writes may not resume after the failover, as a suffix without a final period. */
+  private static String describeProblem(FailoverPrediction prediction) {
+    Finding caveat = prediction.forecast().caveat();
+    if (caveat != null) {
+      return ". " + caveat.consequence().replaceFirst("\\.$", "");
     }
-    return prediction.failsOver()
-        ? Optional.ofNullable(prediction.writesWait())
-            .map(reason -> "writes would block: " + reason)
-        : Optional.of(prediction.decision().reason());
+    return prediction.writesWait() == null
+        ? ""
+        : ". Writes would then block: " + prediction.writesWait();
   }
 
   private static String describeDataLoss(@Nullable DataLoss loss) {
@@ -132,7 +135,7 @@ public record FailureCoverage(
     DataLoss loss = prediction.decision().loss();
     return Collections.max(
         List.of(
-            Objects.requireNonNullElse(prediction.actsIn(), Duration.ZERO),
+            Objects.requireNonNullElse(prediction.forecast().actsIn(), Duration.ZERO),
             scope == FailureScope.PROCESS ? Duration.ZERO : policy.silenceLimit(),
             loss == null || loss.isExcluded() ? Duration.ZERO : policy.dataLossDelay()));
   }

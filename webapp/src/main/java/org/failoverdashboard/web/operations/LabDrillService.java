@@ -3,14 +3,16 @@ package org.failoverdashboard.web.operations;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.PromotionForecast;
+import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.RegionLoss;
@@ -174,18 +176,21 @@ public class LabDrillService {
   }
 
   private Optional<String> failoverRefusal(Cluster drillCluster) {
-    Decision prediction =
+    PromotionForecast forecast =
         predictionService
             .primaryLost(drillCluster.id())
-            .map(FailoverPrediction::decision)
+            .map(FailoverPrediction::forecast)
             .orElse(null);
-    return prediction != null && prediction.outcome() == DecisionOutcome.FAIL_OVER
-        ? Optional.empty()
-        : Optional.of(
-            "No standby would be promoted: "
-                + (prediction == null
-                    ? drillCluster.name() + " is not monitored yet"
-                    : prediction.reason()));
+    if (forecast == null) {
+      return Optional.of(drillCluster.name() + " is not monitored yet.");
+    }
+    if (forecast.mode() == PromotionMode.ATTEMPTED) {
+      return Optional.of(
+          "The failover may fail. " + Objects.requireNonNull(forecast.caveat()).consequence());
+    }
+    return Optional.of(forecast.decision())
+        .filter(it -> it.outcome() != DecisionOutcome.FAIL_OVER)
+        .map(it -> "No standby would be promoted: " + it.reason());
   }
 
   private Optional<String> runningSimulationRefusal(Cluster drillCluster) {

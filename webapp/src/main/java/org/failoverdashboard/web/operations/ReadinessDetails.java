@@ -77,7 +77,6 @@ public class ReadinessDetails {
 
   private List<FailureCoverage> coverage(
       Cluster cluster, ScopedAssessment scoped, List<Incident> incidents) {
-    FailoverVerdict verdict = scoped.assessment().verdict();
     String primaryRegion =
         Optional.ofNullable(cluster.primary()).flatMap(cluster::node).map(Node::region).orElse("");
     RegionComponents components =
@@ -87,8 +86,7 @@ public class ReadinessDetails {
             predictionService.losesControlDatabase(primaryRegion),
             Optional.empty());
     return scoped.predictions().entrySet().stream()
-        .map(it ->
-            FailureCoverage.assess(it.getKey(), it.getValue(), verdict, components, incidents))
+        .map(it -> FailureCoverage.assess(it.getKey(), it.getValue(), components, incidents))
         .toList();
   }
 }

@@ -10,6 +10,7 @@ import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.core.api.FailoverVerdict;
+import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.failover.api.FailureScope;
 import org.failoverdashboard.web.checklist.ChecklistRules.ClusterFacts;
 import org.failoverdashboard.web.checklist.ChecklistRules.InstallationFacts;
@@ -72,6 +73,7 @@ class ChecklistRulesTest {
         new FailureCoverage(
             FailureScope.HOST,
             "The host is lost",
+            automatic ? PromotionMode.AUTOMATIC : PromotionMode.MANUAL,
             automatic,
             true,
             "it may still accept writes",

@@ -87,23 +87,25 @@ final class ReadinessCommand extends ViewCommand {
     return item.path("unverified").isEmpty() ? "" : ", not fully verified";
   }
 
-  private static String formatRecovery(JsonNode item) {
+  private static String formatPromotion(JsonNode item) {
     if (!item.path("verified").asBoolean()) {
       return "not verified";
     }
-    return item.path("automatic").asBoolean() ? "automatic" : "manual";
+    return text(item, "promotion").equals("ATTEMPTED")
+        ? "attempted, may fail"
+        : label(item, "promotion");
   }
 
   private static String formatCoverage(JsonNode view) {
     if (view.path("coverage").isEmpty()) {
       return "";
     }
-    Table table = new Table("FAILURE", "RECOVERY", "CAN BE LOST", "OUTAGE", "LAST PROVED");
+    Table table = new Table("FAILURE", "PROMOTION", "CAN BE LOST", "OUTAGE", "LAST PROVED");
     StringBuilder details = new StringBuilder();
     for (JsonNode scenario : view.path("coverage")) {
       table.add(
           text(scenario, "failure"),
-          formatRecovery(scenario),
+          formatPromotion(scenario),
           text(scenario, "data_loss"),
           text(scenario, "outage"),
           Fields.timestamp(scenario, "last_proved_at"));

@@ -3,6 +3,7 @@ package org.failoverdashboard.core.api;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -19,26 +20,36 @@ public final class CaughtUpStandbys {
 
   private CaughtUpStandbys() {}
 
-  /** Returns none unless the primary responds. */
+  /** Returns none unless the primary responds. A standby may cascade from one that keeps up. */
   public static List<NodeId> of(ClusterObservations cluster) {
-    return cluster.primary().flatMap(NodeObservations::current).stream()
-        .flatMap(
-            primary -> cluster.others().stream().filter(standby -> isCaughtUp(standby, primary)))
+    ServerState primary = cluster.primary().flatMap(NodeObservations::current).orElse(null);
+    if (primary == null) {
+      return List.of();
+    }
+    List<ServerState> upstreams =
+        Stream.concat(
+                Stream.of(primary),
+                cluster.others().stream()
+                    .filter(it -> isCaughtUp(it, primary, primary.position()))
+                    .flatMap(it -> it.current().stream()))
+            .toList();
+    return cluster.others().stream()
+        .filter(standby ->
+            upstreams.stream().anyMatch(it -> isCaughtUp(standby, it, primary.position())))
         .map(standby -> standby.node().id())
         .toList();
   }
 
-  private static boolean isCaughtUp(NodeObservations standby, ServerState primary) {
+  private static boolean isCaughtUp(NodeObservations standby, ServerState upstream, Lsn position) {
     ServerState state = standby.current().orElse(null);
     ServerState.Receiver receiver = state == null ? null : state.receiver();
     if (state == null || receiver == null || !state.replicates()) {
       return false;
     }
     List<ServerState.Sender> senders =
-        primary.senders().stream().filter(it -> it.name().equals(standby.receiverName())).toList();
-    return state.position().compareTo(primary.position()) >= 0
-        || (!senders.isEmpty()
-            && senders.stream().allMatch(it -> keepsUp(it, receiver, primary.position())));
+        upstream.senders().stream().filter(it -> it.name().equals(standby.receiverName())).toList();
+    return state.position().compareTo(position) >= 0
+        || (!senders.isEmpty() && senders.stream().allMatch(it -> keepsUp(it, receiver, position)));
   }
 
   /**

@@ -136,6 +136,11 @@ public record DecisionSnapshot(
         newObservations, diagnosis, votes, circumstances, nowNanos, drawbacks, caughtUp);
   }
 
+  public DecisionSnapshot withDiagnosis(Diagnosis other) {
+    return new DecisionSnapshot(
+        observations, other, votes, circumstances, nowNanos, drawbacks, caughtUp);
+  }
+
   public DecisionSnapshot withContext(DecisionContext context) {
     return new DecisionSnapshot(
         observations, diagnosis, votes, context, nowNanos, drawbacks, caughtUp);

@@ -19,7 +19,7 @@ public record FailoverVerdict(FailoverState state, String reason, @Nullable Long
     MONITOR_ONLY,
     /** The primary accepts writes, and its failure would be handled automatically. */
     READY,
-    /** The primary accepts writes, but its failure would need an operator. */
+    /** The primary accepts writes, but they might not resume by themselves after its failure. */
     NOT_READY,
     /** The primary is unavailable to this instance, but its failure is not confirmed. */
     UNCONFIRMED,

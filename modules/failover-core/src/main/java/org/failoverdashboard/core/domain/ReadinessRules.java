@@ -26,15 +26,35 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 public final class ReadinessRules {
   private ReadinessRules() {}
 
-  /** Predicts the decision, taking the findings into account. */
-  public static Decision predict(DecisionSnapshot snapshot, Readiness readiness) {
+  /** Provides the readiness of a cluster, which may mean querying its servers. */
+  @FunctionalInterface
+  public interface ReadinessSource<E extends Exception> {
+    Readiness get() throws E;
+  }
+
+  /**
+   * Makes the decision that the supervisor executes, and that every prediction reports.
+   *
+   * @param snapshot ranked by {@link Drawbacks#rank}
+   * @param readiness called only if the decision would change a server
+   */
+  public static <E extends Exception> Decision decide(
+      DecisionSnapshot snapshot, ReadinessSource<E> readiness) throws E {
+    Decision decision = RuleTable.decide(snapshot);
+    return decision.outcome().changesServers() ? permitted(decision, readiness.get()) : decision;
+  }
+
+  /**
+   * Plans a manual failover that can be completed. It avoids blocked standbys, so that the operator
+   * is offered the target and the overrides that the request needs.
+   */
+  public static Decision planRequest(DecisionSnapshot snapshot, Readiness readiness) {
     Decision decision =
         RuleTable.decide(factsWithReadiness(Drawbacks.rank(snapshot, readiness), readiness));
     List<GuardVeto> vetoes = vetoes(readiness);
     return decision.outcome() == DecisionOutcome.FAIL_OVER && !vetoes.isEmpty()
-        ? refuse(decision, "not-ready", joinReasons(vetoes), decision.candidates(), vetoes)
-        : decision.with(
-            decision.outcome(), decision.reason() + describeAftermath(decision, readiness));
+        ? refuse(decision, "not-ready", joinReasons(vetoes), vetoes)
+        : withAftermath(decision, readiness);
   }
 
   /**
@@ -112,11 +132,11 @@ public final class ReadinessRules {
           "ownership-unchecked",
           "no node has responded to a readiness check yet, so another installation or tool may"
               + " manage the cluster; check that the nodes accept new connections",
-          decision.candidates(),
           decision.vetoes());
     }
     List<GuardVeto> vetoes = vetoes(readiness);
-    return refuse(decision, "watched-only", joinReasons(vetoes), decision.candidates(), vetoes);
+    String reason = vetoes.isEmpty() ? "another system manages the cluster" : joinReasons(vetoes);
+    return refuse(decision, "watched-only", reason, vetoes);
   }
 
   /**
@@ -198,18 +218,17 @@ public final class ReadinessRules {
         "quiesced-elsewhere",
         "writes on the primary are blocked, possibly by another installation's"
             + " switchover; if none is running, adopt the primary to allow writes again",
-        release.candidates(),
         release.vetoes());
   }
 
-  private static String describeAftermath(Decision decision, Readiness readiness) {
-    return decision.outcome() == DecisionOutcome.FAIL_OVER
-        ? decision
-            .bestCandidate()
-            .map(first ->
-                describeAftermath(first.node(), readiness.without(LogicalSlotRules.SLOT_LOSS_RULE)))
-            .orElse("")
-        : "";
+  /** Adds the findings that would apply after this failover to its reason. */
+  static Decision withAftermath(Decision decision, Readiness readiness) {
+    return decision
+        .bestCandidate()
+        .filter(_ -> decision.outcome() == DecisionOutcome.FAIL_OVER)
+        .map(it -> describeAftermath(it.node(), readiness.without(LogicalSlotRules.SLOT_LOSS_RULE)))
+        .map(aftermath -> decision.with(decision.outcome(), decision.reason() + aftermath))
+        .orElse(decision);
   }
 
   /** Adds the unlogged tables that this failover empties to its reason. */
@@ -277,17 +296,13 @@ public final class ReadinessRules {
   }
 
   private static Decision refuse(
-      Decision decision,
-      String rule,
-      String reason,
-      List<PromotionCandidate> candidates,
-      List<GuardVeto> vetoes) {
+      Decision decision, String rule, String reason, List<GuardVeto> vetoes) {
     return new Decision(
         rule,
         DecisionOutcome.REFUSE,
         reason,
         null,
-        candidates,
+        decision.candidates(),
         decision.loss(),
         vetoes,
         decision.overridden(),

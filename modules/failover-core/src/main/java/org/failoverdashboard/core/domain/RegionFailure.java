@@ -58,14 +58,7 @@ public final class RegionFailure {
                         Diagnosis.Kind.DEGRADED,
                         primary,
                         "the primary would keep running without its standbys in " + region));
-        yield new DecisionSnapshot(
-            snapshot.observations(),
-            newDiagnosis,
-            snapshot.votes(),
-            snapshot.circumstances(),
-            snapshot.nowNanos(),
-            snapshot.drawbacks(),
-            snapshot.caughtUp());
+        yield snapshot.withDiagnosis(newDiagnosis);
       }
       case COMMITS_STALLED,
           WRITES_STALLED,

@@ -1,8 +1,10 @@
 package org.failoverdashboard.core.readiness;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
@@ -10,8 +12,12 @@ import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
 import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.PromotionForecast;
+import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.ResumePreview;
+import org.failoverdashboard.core.domain.Drawbacks;
+import org.failoverdashboard.core.domain.PromotionForecaster;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -32,50 +38,61 @@ public final class VerdictRules {
    *
    * @param now its current state, as the leader instance would see it
    * @param readiness the latest checks; null before the first
-   * @param prediction the decision if the primary crashed now
+   * @param crash the forecast if the primary crashed now
    */
   public static FailoverVerdict of(
-      DecisionSnapshot now, @Nullable Readiness readiness, Decision prediction) {
+      DecisionSnapshot now, @Nullable Readiness readiness, PromotionForecast crash) {
     if (readiness != null && readiness.monitorOnly()) {
       return new FailoverVerdict(
           FailoverState.MONITOR_ONLY,
           firstBlocker(readiness).orElse("Another system manages this cluster."));
     }
     if (now.circumstances().failoverRunning() || !now.diagnosis().kind().acceptsWrites()) {
-      return duringOutage(now);
+      // Only the leader instance ranks the standbys by itself.
+      return duringOutage(readiness == null ? now : Drawbacks.rank(now, readiness));
     }
     if (readiness == null) {
       return new FailoverVerdict(FailoverState.CHECKING, "The readiness checks have not run yet.");
     }
-    DecisionSnapshot crashSnapshot = now.ifPrimaryDied();
-    Optional<Duration> failoverDelay = RuleTable.failsOverIn(crashSnapshot, prediction);
-    Optional<String> blocker = firstBlocker(readiness);
-    boolean failoverRefused =
-        prediction.bestCandidate().isEmpty()
-            || (prediction.outcome() != DecisionOutcome.FAIL_OVER && failoverDelay.isEmpty());
-    if (blocker.isPresent() && predatesRoleChange(readiness, now)) {
+    if (!readiness.ready() && predatesRoleChange(readiness, now)) {
       return new FailoverVerdict(
           FailoverState.CHECKING, "The readiness checks have not run since the primary changed.");
     }
-    // A finding about the time after a failover must not hide that none would start.
-    if (blocker.isPresent()
-        && (!failoverRefused || readiness.blockers().getFirst().severity().forbidsFailover())) {
-      return new FailoverVerdict(FailoverState.NOT_READY, blocker.get());
-    }
-    if (failoverRefused) {
+    if (crash.mode() == PromotionMode.MANUAL) {
+      // A finding about the time after a failover must not hide that none would start.
       return new FailoverVerdict(
           FailoverState.NOT_READY,
-          "Automatic failover would be refused: "
-              + RuleTable.afterTimedGuards(crashSnapshot, prediction).reason());
+          readiness.clusterBlockers(Finding.Severity::forbidsFailover).stream()
+              .map(Finding::consequence)
+              .findFirst()
+              .orElseGet(() -> "Automatic failover would be refused: " + crash.describe()));
+    }
+    boolean coversHost = survivesHostLoss(now, readiness, crash.decision());
+    String condition = coversHost ? "If the primary fails, " : "If PostgreSQL crashes, ";
+    String hostNote = coversHost ? "" : " The loss of the primary's host needs an operator.";
+    if (crash.caveat() != null || !readiness.ready()) {
+      return new FailoverVerdict(
+          FailoverState.NOT_READY,
+          condition + crash.describe() + ". " + describeProblem(crash, readiness) + hostNote);
     }
     return new FailoverVerdict(
         FailoverState.READY,
-        (survivesHostLoss(now, prediction)
-                    ? "If the primary fails, %s will be promoted automatically."
-                    : "If PostgreSQL crashes, %s will be promoted automatically. The loss of the primary's host needs an operator.")
-                .formatted(prediction.bestCandidate().orElseThrow().node().name())
+        condition
+            + crash.decision().bestCandidate().orElseThrow().node().name()
+            + " will be promoted automatically."
+            + hostNote
             + describeBacklogs(readiness),
-        failoverDelayMs(now, prediction, failoverDelay.orElse(Duration.ZERO)));
+        failoverDelayMs(
+            now, crash.decision(), Objects.requireNonNullElse(crash.actsIn(), Duration.ZERO)));
+  }
+
+  /** The rules would start a failover now, so a finding that says otherwise is outdated. */
+  private static String describeProblem(PromotionForecast crash, Readiness readiness) {
+    return Stream.concat(Stream.ofNullable(crash.caveat()), readiness.blockers().stream())
+        .filter(it -> it.severity() != Finding.Severity.FORBIDS_FAILOVER)
+        .map(Finding::consequence)
+        .findFirst()
+        .orElse("The next readiness check has yet to confirm this.");
   }
 
   private static String describeBacklogs(Readiness readiness) {
@@ -93,14 +110,11 @@ public final class VerdictRules {
             .isPresent();
   }
 
-  private static boolean survivesHostLoss(DecisionSnapshot now, Decision prediction) {
-    if (prediction.loss() == null || prediction.loss().splitBrainRisk().isEmpty()) {
-      return true;
-    }
-    DecisionSnapshot hostLossSnapshot = now.ifHostLost();
-    Decision decision = RuleTable.decide(hostLossSnapshot);
-    return decision.outcome() == DecisionOutcome.FAIL_OVER
-        || RuleTable.failsOverIn(hostLossSnapshot, decision).isPresent();
+  private static boolean survivesHostLoss(
+      DecisionSnapshot now, Readiness readiness, Decision crash) {
+    return crash.loss() == null
+        || crash.loss().splitBrainRisk().isEmpty()
+        || PromotionForecaster.forecast(now.ifHostLost(), readiness).mode() != PromotionMode.MANUAL;
   }
 
   /** The data loss guard starts only at a real failure, so a prediction has to add its delay. */

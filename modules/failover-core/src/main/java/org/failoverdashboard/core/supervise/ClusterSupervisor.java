@@ -334,8 +334,7 @@ public final class ClusterSupervisor {
       return NextEvaluation.WHEN_WOKEN;
     }
     Decision decision =
-        followExternalPromotion(
-            snapshot, failovers.applyOwnership(RuleTable.decide(snapshot), observed), observed);
+        followExternalPromotion(snapshot, failovers.decide(snapshot, observed), observed);
     if (leaseToken != supervisorContext.leadership().token()) {
       // A write with the old token would be refused, and the backoff would delay the failover.
       return NextEvaluation.AT_ONCE;

@@ -28,12 +28,9 @@ record FailoverStarter(
     PreflightChecks preflightChecks,
     PrimaryReconciler primaryReconciler) {
   /** Returns the decision, or a refusal if another manager controls the servers. */
-  Decision applyOwnership(Decision decision, ClusterObserved observed) throws InterruptedException {
-    if (!decision.outcome().changesServers()) {
-      return decision;
-    }
+  Decision decide(DecisionSnapshot snapshot, ClusterObserved observed) throws InterruptedException {
     Decision permittedDecision =
-        ReadinessRules.permitted(decision, preflightChecks.recent(observed));
+        ReadinessRules.decide(snapshot, () -> preflightChecks.recent(observed));
     boolean quiescedElsewhere =
         permittedDecision.outcome() == DecisionOutcome.RELEASE
             && !permittedDecision.rule().equals(RuleTable.GUARD_FENCE_RULE)

@@ -9,7 +9,6 @@ import org.failoverdashboard.core.domain.AdoptionRules;
 import org.failoverdashboard.core.domain.ApprovalRule;
 import org.failoverdashboard.core.domain.CommitAloneRules;
 import org.failoverdashboard.core.domain.ReadinessRules;
-import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.operations.ForwardedOperationRunner;
@@ -120,7 +119,7 @@ final class OperationDispatcher {
     long leaseToken = supervisorContext.leadership().token();
     DecisionSnapshot snapshot =
         snapshotFactory.snapshot(observed).withRequest(operation.toFailoverRequest());
-    Decision decision = failovers.applyOwnership(RuleTable.decide(snapshot), observed);
+    Decision decision = failovers.decide(snapshot, observed);
     switch (decision.outcome()) {
       case FAIL_OVER -> {
         Policy policy = observed.observations().cluster().policy();

@@ -62,7 +62,11 @@ class DrawbackRankingTest {
     Readiness readiness = findings(betaCheck, gammaCheck);
     DecisionSnapshot snapshot = TestCluster.healthy().priority("beta", 9).snapshot();
 
-    assertThat(first(ReadinessRules.predict(snapshot.ifPrimaryDied(), readiness).candidates()))
+    assertThat(
+            first(
+                PromotionForecaster.forecast(snapshot.ifPrimaryDied(), readiness)
+                    .decision()
+                    .candidates()))
         .isEqualTo(expected);
     assertThat(first(SwitchoverTargets.rankStandbys(snapshot, null, readiness)))
         .isEqualTo(expected);

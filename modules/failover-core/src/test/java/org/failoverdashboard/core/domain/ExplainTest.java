@@ -88,7 +88,7 @@ class ExplainTest {
                     true, true, false, c.sinceStart(), sinceLastFailover, null, c.request()))
             .snapshot()
             .ifPrimaryDied();
-    Decision decision = ReadinessRules.predict(snapshot, Readiness.NO_FINDINGS);
+    Decision decision = PromotionForecaster.forecast(snapshot, Readiness.NO_FINDINGS).decision();
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
     assertThat(RuleTable.failsOverIn(snapshot, decision))

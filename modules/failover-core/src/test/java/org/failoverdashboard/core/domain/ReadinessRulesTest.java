@@ -108,7 +108,7 @@ class ReadinessRulesTest {
   @Test
   void predictsFailoverToUnblockedStandby() {
     Decision decision =
-        ReadinessRules.predict(
+        ReadinessRules.planRequest(
             cluster.snapshot().ifPrimaryDied(),
             readinessWithFinding(false, Severity.FORBIDS_BOTH, "beta"));
 
@@ -130,7 +130,7 @@ class ReadinessRulesTest {
   void blockedButDetachableStandbyCountsForQuorum(
       String checkId, DecisionOutcome outcome, String rule) {
     Decision decision =
-        ReadinessRules.predict(
+        ReadinessRules.planRequest(
             cluster.snapshot().ifPrimaryDied(),
             readinessWithFinding(checkId, false, Severity.FORBIDS_BOTH, "beta"));
 
@@ -150,14 +150,14 @@ class ReadinessRulesTest {
     Readiness betaBlocked =
         readinessWithFinding("limits-below-primary", false, Severity.FORBIDS_BOTH, "beta");
 
-    assertThat(ReadinessRules.predict(betaAhead.snapshot().ifPrimaryDied(), betaBlocked).rule())
+    assertThat(ReadinessRules.planRequest(betaAhead.snapshot().ifPrimaryDied(), betaBlocked).rule())
         .isEqualTo("loss-not-allowed");
   }
 
   @Test
   void clusterWideBlockerPredictsRefusal() {
     Decision decision =
-        ReadinessRules.predict(
+        ReadinessRules.planRequest(
             cluster.snapshot().ifPrimaryDied(),
             readinessWithFinding(false, Severity.FORBIDS_BOTH, null));
 
@@ -201,7 +201,7 @@ class ReadinessRulesTest {
       boolean monitorOnly, Severity severity, String rule) {
     Readiness readiness = readinessWithFinding(monitorOnly, severity, "alpha");
 
-    assertThat(ReadinessRules.predict(cluster.snapshot().ifPrimaryDied(), readiness).rule())
+    assertThat(ReadinessRules.planRequest(cluster.snapshot().ifPrimaryDied(), readiness).rule())
         .isEqualTo(rule);
   }
 
@@ -209,9 +209,9 @@ class ReadinessRulesTest {
   void listsFindingsOnlyWhenFailoverIsPredicted() {
     Readiness readiness = readinessWithFinding(false, Severity.WORTH_KNOWING, "beta");
 
-    assertThat(ReadinessRules.predict(cluster.snapshot().ifPrimaryDied(), readiness).reason())
+    assertThat(ReadinessRules.planRequest(cluster.snapshot().ifPrimaryDied(), readiness).reason())
         .endsWith("; beta is broken");
-    assertThat(ReadinessRules.predict(cluster.snapshot(), readiness).reason())
+    assertThat(ReadinessRules.planRequest(cluster.snapshot(), readiness).reason())
         .doesNotContain("is broken");
   }
 }

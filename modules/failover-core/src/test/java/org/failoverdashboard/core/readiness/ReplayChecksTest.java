@@ -8,7 +8,7 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.Finding;
-import org.failoverdashboard.core.domain.RuleTable;
+import org.failoverdashboard.core.domain.PromotionForecaster;
 import org.junit.jupiter.api.Test;
 
 class ReplayChecksTest {
@@ -19,7 +19,10 @@ class ReplayChecksTest {
     DecisionSnapshot now = servers.snapshot();
 
     FailoverVerdict verdict =
-        VerdictRules.of(now, servers.readiness(), RuleTable.decide(now.ifPrimaryDied()));
+        VerdictRules.of(
+            now,
+            servers.readiness(),
+            PromotionForecaster.forecast(now.ifPrimaryDied(), servers.readiness()));
 
     assertThat(verdict.state()).isEqualTo(FailoverVerdict.FailoverState.READY);
     assertThat(verdict.reason()).contains("gamma has 378", "would add about 5 s");

@@ -3,18 +3,23 @@ package org.failoverdashboard.core.readiness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.domain.ReadinessRules;
+import org.failoverdashboard.core.api.TrackedDependent;
+import org.failoverdashboard.core.domain.PromotionForecaster;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class VerdictRulesTest {
   private static FailoverVerdict verdict(TestCluster cluster) {
@@ -23,7 +28,8 @@ class VerdictRulesTest {
 
   private static FailoverVerdict verdict(TestCluster cluster, Readiness readiness) {
     DecisionSnapshot now = new Answers(cluster).snapshot();
-    return VerdictRules.of(now, readiness, ReadinessRules.predict(now.ifPrimaryDied(), readiness));
+    return VerdictRules.of(
+        now, readiness, PromotionForecaster.forecast(now.ifPrimaryDied(), readiness));
   }
 
   private static TestCluster coolingDown(TestCluster cluster) {
@@ -55,11 +61,33 @@ class VerdictRulesTest {
         .isEqualTo(FailoverState.NOT_READY);
   }
 
-  @Test
-  void blockingFindingOverridesPredictedFailover() {
-    Readiness readiness = new Answers(TestCluster.healthy()).lacksPrivileges("promote").readiness();
-    assertThat(verdict(TestCluster.healthy(), readiness).state())
-        .isEqualTo(FailoverState.NOT_READY);
+  private static Stream<Arguments> findingsThatStopNoFailover() {
+    return Stream.of(
+        Arguments.of(
+            healthy().lacksPrivileges("promote"),
+            "a failover to beta starts automatically, but may fail. The Failover Dashboard role lacks"),
+        Arguments.of(
+            healthy().set("beta", "allow_alter_system", "off"),
+            "a failover to gamma starts automatically, but may fail. beta has ALTER SYSTEM disabled"),
+        Arguments.of(
+            healthy().remembers(TestClients.HAPROXY, TrackedDependent.DependentStatus.LOST),
+            "beta is promoted automatically, but clients may be unable to write. Polls from"),
+        Arguments.of(
+            new Answers(TestCluster.healthy().paused()),
+            "beta is promoted automatically. The next readiness check"));
+  }
+
+  private static Answers healthy() {
+    return new Answers(TestCluster.healthy());
+  }
+
+  @ParameterizedTest
+  @MethodSource("findingsThatStopNoFailover")
+  void clusterThatIsNotReadyStillAnnouncesItsFailover(Answers lastCheck, String expected) {
+    FailoverVerdict verdict = verdict(TestCluster.healthy(), lastCheck.readiness());
+
+    assertThat(verdict.state()).isEqualTo(FailoverState.NOT_READY);
+    assertThat(verdict.reason()).startsWith("If the primary fails, " + expected);
   }
 
   @Test

@@ -3,6 +3,7 @@ package org.failoverdashboard.failover.api;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 
 /**
  * The predicted impact of a region failure.
@@ -37,7 +38,7 @@ public record RegionLoss(
   private static boolean isStuck(FailoverPrediction failoverPrediction) {
     boolean hasPrimary =
         !failoverPrediction.losesPrimary()
-            || failoverPrediction.failsOver()
+            || failoverPrediction.forecast().mode() == PromotionMode.AUTOMATIC
             || isManaged(failoverPrediction);
     return !hasPrimary || failoverPrediction.writesWait() != null;
   }

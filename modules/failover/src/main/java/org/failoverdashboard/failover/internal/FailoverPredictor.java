@@ -7,17 +7,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.SingletonBean;
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
 import org.failoverdashboard.core.api.InstallationLayout;
 import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.core.api.PromotionForecast;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.ResumePreview;
-import org.failoverdashboard.core.domain.ReadinessRules;
+import org.failoverdashboard.core.domain.PromotionForecaster;
 import org.failoverdashboard.core.domain.RegionFailure;
-import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
 import org.failoverdashboard.core.readiness.VerdictRules;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
@@ -75,7 +74,7 @@ final class FailoverPredictor implements PredictionService {
     Cluster cluster = now.observations().cluster();
     Readiness readiness = readinessMonitor.latest(cluster.id()).orElse(null);
     FailoverPrediction prediction = predict(cluster, true, now.ifPrimaryDied());
-    FailoverVerdict verdict = VerdictRules.of(now, readiness, prediction.decision());
+    FailoverVerdict verdict = VerdictRules.of(now, readiness, prediction.forecast());
     boolean hypothetical =
         verdict.state() == FailoverState.READY || verdict.state() == FailoverState.NOT_READY;
     return new ClusterAssessment(verdict, readiness, hypothetical ? prediction : null);
@@ -109,17 +108,16 @@ final class FailoverPredictor implements PredictionService {
   private FailoverPrediction predict(
       Cluster cluster, boolean losesPrimary, DecisionSnapshot hypotheticalSnapshot) {
     Readiness readiness = readinessMonitor.cached(cluster.id());
-    Decision decision = ReadinessRules.predict(hypotheticalSnapshot, readiness);
+    PromotionForecast forecast = PromotionForecaster.forecast(hypotheticalSnapshot, readiness);
     // An external failover manager also manages the synchronous standbys.
     Optional<String> waitReason =
         readiness.monitorOnly()
             ? Optional.empty()
-            : SynchronousQuorumCheck.whyWritesWait(hypotheticalSnapshot, decision);
+            : SynchronousQuorumCheck.whyWritesWait(hypotheticalSnapshot, forecast.decision());
     return new FailoverPrediction(
         cluster,
         losesPrimary,
-        decision,
-        RuleTable.failsOverIn(hypotheticalSnapshot, decision).orElse(null),
+        forecast,
         waitReason.orElse(null),
         readinessMonitor.reportedBacklogs(cluster));
   }

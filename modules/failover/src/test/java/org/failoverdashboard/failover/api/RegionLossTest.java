@@ -7,6 +7,8 @@ import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PromotionForecast;
+import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -23,23 +25,26 @@ class RegionLossTest {
             RegionLoss.of(
                 "eu",
                 List.of(
-                    prediction("replaced", true, DecisionOutcome.FAIL_OVER, null),
+                    prediction("replaced", true, PromotionMode.AUTOMATIC, null),
                     prediction(
                         "replaced-and-waiting",
                         true,
-                        DecisionOutcome.FAIL_OVER,
+                        PromotionMode.AUTOMATIC,
                         BLOCKED_WRITES_REASON),
-                    prediction("refused", true, DecisionOutcome.REFUSE, null),
-                    prediction("managed", true, DecisionOutcome.REFUSE, null, "managed-elsewhere"),
-                    prediction("degraded", false, DecisionOutcome.WATCH, null),
-                    prediction("alone", false, DecisionOutcome.WATCH, BLOCKED_WRITES_REASON))))
-        .isEqualTo(new RegionLoss("eu", 4, 2, List.of("alone", "refused", "replaced-and-waiting")));
+                    prediction("attempted", true, PromotionMode.ATTEMPTED, null),
+                    prediction("refused", true, PromotionMode.MANUAL, null),
+                    prediction("managed", true, PromotionMode.MANUAL, null, "managed-elsewhere"),
+                    prediction("degraded", false, PromotionMode.MANUAL, null),
+                    prediction("alone", false, PromotionMode.MANUAL, BLOCKED_WRITES_REASON))))
+        .isEqualTo(
+            new RegionLoss(
+                "eu", 5, 2, List.of("alone", "attempted", "refused", "replaced-and-waiting")));
   }
 
   private static FailoverPrediction prediction(
       String name,
       boolean losesPrimary,
-      DecisionOutcome outcome,
+      PromotionMode mode,
       @Nullable String blockedWritesReason,
       String... guards) {
     List<GuardVeto> vetoes =
@@ -48,8 +53,20 @@ class RegionLossTest {
         new Cluster(
             new ClusterId(new UUID(0, 1)), name, Policy.DEFAULT, List.of(), 1, null, false, 1),
         losesPrimary,
-        new Decision("rule", outcome, "", null, List.of(), null, vetoes, List.of(), List.of()),
-        null,
+        new PromotionForecast(
+            new Decision(
+                "rule",
+                DecisionOutcome.REFUSE,
+                "",
+                null,
+                List.of(),
+                null,
+                vetoes,
+                List.of(),
+                List.of()),
+            mode,
+            null,
+            null),
         blockedWritesReason,
         List.of());
   }

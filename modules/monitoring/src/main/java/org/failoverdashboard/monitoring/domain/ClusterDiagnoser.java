@@ -15,6 +15,7 @@ import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ReturnedPrimaries;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
+import org.failoverdashboard.monitoring.api.observations.WitnessSelector;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,6 +13,7 @@ import java.util.List;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.WitnessSelector;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.Test;
 

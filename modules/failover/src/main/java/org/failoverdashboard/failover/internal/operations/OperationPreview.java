@@ -19,6 +19,7 @@ import org.failoverdashboard.core.domain.ClusterSwitchoverRules;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules.Side;
 import org.failoverdashboard.core.domain.CommitAloneRules;
 import org.failoverdashboard.core.domain.PatroniRules;
+import org.failoverdashboard.core.domain.PromotionForecaster;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.supervise.PreflightChecks;
@@ -76,7 +77,7 @@ public record OperationPreview(
           ReadinessRules.permitted(
               CommitAloneRules.decide(snapshot), preflightChecks.cached(cluster.id()));
       case FAILOVER ->
-          ReadinessRules.predict(
+          ReadinessRules.planRequest(
               snapshot.withRequest(
                   new ManualFailoverRequest(
                       actor, checked.reason(), target, Set.copyOf(request.overrides()))),
@@ -101,7 +102,9 @@ public record OperationPreview(
 
   /** Predicts the automatic failover of a lost primary, with these regions closed. */
   public Decision forecastFailover(ClusterObserved observed, Set<String> closedRegions) {
-    return ReadinessRules.predict(snapshot(observed, closedRegions), cachedReadiness(observed));
+    return PromotionForecaster.forecast(
+            snapshot(observed, closedRegions), cachedReadiness(observed))
+        .decision();
   }
 
   /**

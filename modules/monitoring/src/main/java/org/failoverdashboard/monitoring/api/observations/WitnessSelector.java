@@ -1,4 +1,4 @@
-package org.failoverdashboard.monitoring.domain;
+package org.failoverdashboard.monitoring.api.observations;
 
 import java.time.Duration;
 import java.util.List;
@@ -7,12 +7,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.FailureKind.Meaning;
-import org.failoverdashboard.monitoring.api.observations.NodeObservations;
-import org.failoverdashboard.monitoring.api.observations.Observation;
-import org.failoverdashboard.monitoring.api.observations.ProbeResult;
-import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +32,38 @@ public final class WitnessSelector {
   private WitnessSelector() {}
 
   /**
+   * Returns how long the standbys would delay the confirmation, if the primary failed now; empty if
+   * none could confirm it. A standby in maintenance is not asked for a keepalive, so it notices a
+   * lost host only at its own timeout.
+   */
+  public static Optional<Duration> confirmationDelay(
+      ClusterObservations observations, long nowNanos) {
+    NodeObservations primary = observations.primary().orElse(null);
+    if (primary == null
+        || primary.failure().filter(it -> it.kind() == FailureKind.DATA_MISSING).isPresent()) {
+      return Optional.of(Duration.ZERO);
+    }
+    List<NodeObservations> nodes =
+        observations.nodes().stream()
+            .map(it ->
+                it.node().equals(primary.node()) && it.unusableSince().isEmpty()
+                    ? it.lost(nowNanos)
+                    : it)
+            .toList();
+    boolean hostLost = primary.latest() == null;
+    return respondingWitnesses(new ClusterObservations(observations.cluster(), nodes)).stream()
+        .map(it ->
+            hostLost && it.node().maintenance() && isStreaming(it)
+                ? STUCK_AFTER_TIMEOUT
+                : Duration.ZERO)
+        .max(Duration::compareTo);
+  }
+
+  /**
    * Returns the responding standbys that were streaming from the primary when it was last
    * available. One that was detached or disconnected long before provides no evidence.
    */
-  static List<NodeObservations> respondingWitnesses(ClusterObservations observations) {
+  public static List<NodeObservations> respondingWitnesses(ClusterObservations observations) {
     OptionalLong lostNanos =
         observations.primary().map(WitnessSelector::lastUsableNanos).orElse(OptionalLong.empty());
     List<NodeObservations> directStandbys =
@@ -97,14 +120,14 @@ public final class WitnessSelector {
     return node.streamedSince(lostNanos - RECENT_STREAMING_WINDOW.toNanos());
   }
 
-  static boolean isConnecting(NodeObservations node) {
+  public static boolean isConnecting(NodeObservations node) {
     return node.current()
         .map(ServerState::receiver)
         .filter(ServerState.Receiver::isConnecting)
         .isPresent();
   }
 
-  static boolean isStreaming(NodeObservations node) {
+  public static boolean isStreaming(NodeObservations node) {
     return node.current()
         .map(ServerState::receiver)
         .filter(ServerState.Receiver::streaming)
