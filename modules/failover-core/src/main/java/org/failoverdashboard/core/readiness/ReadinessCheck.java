@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param remedy what to do
  * @param statement SQL to run on that server; null if there is none
  */
-record ReadinessCheck(
+public record ReadinessCheck(
     String id,
     Severity severity,
     String when,

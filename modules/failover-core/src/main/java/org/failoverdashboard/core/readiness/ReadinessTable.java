@@ -27,7 +27,7 @@ public final class ReadinessTable {
           OwnershipChecks.OWNED_ELSEWHERE_ID,
           OwnershipChecks.TAKEN_OVER_ID);
 
-  static final List<ReadinessCheck> CHECKS =
+  public static final List<ReadinessCheck> CHECKS =
       Stream.of(
               OwnershipChecks.CHECKS,
               CloudNativePgChecks.CHECKS,

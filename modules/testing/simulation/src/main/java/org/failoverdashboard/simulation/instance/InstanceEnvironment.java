@@ -4,8 +4,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.simulation.control.ControlStatements;
@@ -20,6 +23,7 @@ import org.failoverdashboard.simulation.postgres.SimulatedServer;
  * @param places the region of each instance that declares one
  * @param rejoining turns a former primary into a standby
  * @param ordering whether the run has operator requests to poll for
+ * @param readiness the latest checks of every cluster
  * @param sabotage the disabled safety mechanism
  * @param events receives all domain events
  */
@@ -34,6 +38,8 @@ public record InstanceEnvironment(
     Effects effects,
     Consumer<DomainEvent> events,
     BooleanSupplier ordering,
+    Supplier<Readiness> readiness,
+    ClusterSupervisor.DecisionListener decisions,
     DisabledSafeguard sabotage) {
 
   /** Receives each side effect at the moment that a server applies it. */

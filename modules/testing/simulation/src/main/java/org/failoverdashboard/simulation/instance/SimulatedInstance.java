@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
@@ -65,6 +66,7 @@ public final class SimulatedInstance {
   private final SimulatedLease lease;
   private final SimulatedFailoverRepository repository;
   private final SnapshotFactory snapshotFactory;
+  private final PreflightChecks preflightChecks = new GivenReadiness();
   private final EventEmitter emitter;
   private final PendingWorkDispatcher workDispatcher;
   private final RejoinCoordinator rejoinCoordinator;
@@ -110,6 +112,7 @@ public final class SimulatedInstance {
     this.snapshotFactory =
         new SnapshotFactory(
             monitoringService, databaseStatus, lease, repository, breaker, process.time());
+    snapshotFactory.useReadiness(preflightChecks::cached);
     this.workDispatcher = new PendingWorkDispatcher(repository, lease, snapshotFactory);
     this.rejoinCoordinator =
         new RejoinCoordinator(
@@ -117,7 +120,7 @@ public final class SimulatedInstance {
             monitoringService,
             lease,
             snapshotFactory,
-            PreflightChecks.NONE,
+            preflightChecks,
             Optional.of(environment.rejoinAction()),
             PARALLEL_REJOINS,
             emitter,
@@ -136,6 +139,10 @@ public final class SimulatedInstance {
   /** What it knows of that cluster; empty before it has read the inventory. */
   public Optional<ClusterObserved> sees(ClusterId cluster) {
     return monitoringService.cluster(cluster);
+  }
+
+  public SnapshotFactory snapshots() {
+    return snapshotFactory;
   }
 
   private UUID newId() {
@@ -194,8 +201,8 @@ public final class SimulatedInstance {
             cluster.id(),
             supervisorContext,
             snapshotFactory,
-            PreflightChecks.NONE,
-            ClusterSupervisor.DecisionListener.NONE,
+            preflightChecks,
+            environment.decisions(),
             new Bell(process));
     supervisors.put(cluster.id(), supervisor);
     WriteProbe writes =
@@ -270,6 +277,18 @@ public final class SimulatedInstance {
       }
       rejoinCoordinator.reconcile();
     });
+  }
+
+  private final class GivenReadiness implements PreflightChecks {
+    @Override
+    public Readiness cached(ClusterId cluster) {
+      return environment.readiness().get();
+    }
+
+    @Override
+    public Readiness checkNow(ClusterObserved observed) {
+      return environment.readiness().get();
+    }
   }
 
   private final class Heirs implements PendingWorkDispatcher.WorkReceiver {

@@ -19,7 +19,7 @@ final class SimulatedProbeRow {
     boolean standby = server.standby();
     RecoveryReading reading = RecoveryReading.of(server);
     int timeline = reading.streamTimeline() > 0 ? reading.streamTimeline() : reading.fileTimeline();
-    List<ServerState.Sender> senders = standby ? List.of() : server.senders().view();
+    List<ServerState.Sender> senders = server.senders().view();
     boolean readOnly = server.settings().readOnly();
     String standbyNames = server.settings().synchronous().setting();
     boolean hasUpstream = !server.settings().upstream().isEmpty();

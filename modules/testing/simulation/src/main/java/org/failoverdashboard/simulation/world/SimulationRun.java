@@ -17,8 +17,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -65,6 +67,8 @@ public final class SimulationRun
   private final DisabledSafeguard disabledSafeguard;
   private Consumer<DomainEvent> eventListener = event -> {};
   private Consumer<SimulatedServer> onNextPromotion = server -> {};
+  private Consumer<Decision> decisionListener = decision -> {};
+  private Readiness readiness = Readiness.NO_FINDINGS;
   private long controlClockOffset;
   private long lastRowId;
   private final Set<String> nodesLeftToOperator = new HashSet<>();
@@ -130,6 +134,8 @@ public final class SimulationRun
         this,
         this::onEvent,
         () -> operationRequested,
+        () -> readiness,
+        (_, decision) -> decisionListener.accept(decision),
         disabledSafeguard);
   }
 
@@ -430,6 +436,16 @@ public final class SimulationRun
 
   public void listen(Consumer<DomainEvent> to) {
     eventListener = to;
+  }
+
+  /** Receives each automatic decision of every instance. */
+  public void onDecision(Consumer<Decision> listener) {
+    decisionListener = listener;
+  }
+
+  /** Sets the result of the readiness checks, on every instance and for every cluster. */
+  public void useReadiness(Readiness latest) {
+    readiness = latest;
   }
 
   /** What happens once, in the moment in which a promotion begins. */
