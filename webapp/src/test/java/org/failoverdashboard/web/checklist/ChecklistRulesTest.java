@@ -12,6 +12,7 @@ import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.failover.api.FailureScope;
 import org.failoverdashboard.web.checklist.ChecklistRules.ClusterFacts;
@@ -163,6 +164,7 @@ class ChecklistRulesTest {
         new FailureCoverage(
             FailureScope.HOST,
             "The host is lost",
+            automatic ? PromotionMode.AUTOMATIC : PromotionMode.MANUAL,
             automatic,
             true,
             "it may still accept writes",

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.core.readiness.ReadinessTable;
 
 /**
@@ -40,7 +41,7 @@ public record RegionLoss(
   public static boolean isStuck(FailoverPrediction failoverPrediction) {
     boolean hasPrimary =
         !failoverPrediction.losesPrimary()
-            || failoverPrediction.failsOver()
+            || failoverPrediction.forecast().mode() == PromotionMode.AUTOMATIC
             || isManaged(failoverPrediction);
     return !hasPrimary || failoverPrediction.writesWait() != null;
   }
