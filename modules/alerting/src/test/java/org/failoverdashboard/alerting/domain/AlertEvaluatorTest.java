@@ -62,7 +62,7 @@ class AlertEvaluatorTest {
     assertThat(evaluateAt(0)).isEmpty();
     assertThat(evaluateAt(59)).isEmpty();
     assertThat(evaluateAt(60)).hasSize(1).allMatch(AlertChange.Opened.class::isInstance);
-    openAlerts.add(alert("slow"));
+    openAlerts.add(alert("slow").withRemedy(""));
     assertThat(evaluateAt(61)).isEmpty();
   }
 
@@ -96,7 +96,7 @@ class AlertEvaluatorTest {
 
   @Test
   void resolvesAlertAfterConditionStaysClear() {
-    openAlerts.add(alert("slow"));
+    openAlerts.add(alert("slow").withRemedy(""));
 
     assertThat(evaluateAt(0)).isEmpty();
     assertThat(evaluateAt(30)).isEmpty();
@@ -104,7 +104,7 @@ class AlertEvaluatorTest {
     assertThat(evaluateAt(39)).isEmpty();
     matches.clear();
     assertThat(evaluateAt(40)).isEmpty();
-    assertThat(evaluateAt(50)).containsExactly(new AlertChange.Resolved(openAlerts.getFirst()));
+    assertThat(evaluateAt(50)).containsExactly(new AlertChange.Resolved(alert("slow")));
   }
 
   /** Incidents are not read yet, and the alert would only begin again. */
@@ -304,7 +304,8 @@ class AlertEvaluatorTest {
     openAlerts.add(alert("slow"));
     matches.add(AlertMatch.withoutCluster("orders", null, "slower"));
 
-    assertThat(evaluateAt(0)).containsExactly(new AlertChange.Updated(alert("slower")));
+    assertThat(evaluateAt(0))
+        .containsExactly(new AlertChange.Updated(alert("slower").withRemedy("")));
   }
 
   private List<AlertChange> evaluateAt(long second) {
@@ -313,7 +314,7 @@ class AlertEvaluatorTest {
   }
 
   private static Alert alert(String summary) {
-    return withSummary(Fleets.alert("orders", "slow", Severity.WARNING, 0), summary).withRemedy("");
+    return withSummary(Fleets.alert("orders", "slow", Severity.WARNING, 0), summary);
   }
 
   private static Alert withSummary(Alert alert, String summary) {

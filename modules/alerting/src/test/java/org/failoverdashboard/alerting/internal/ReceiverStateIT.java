@@ -4,6 +4,9 @@ import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.failoverdashboard.alerting.domain.InstanceAlerts.DATABASE_UNAVAILABLE;
+import static org.failoverdashboard.alerting.domain.InstanceAlerts.FAILOVER_UNAVAILABLE;
+import static org.failoverdashboard.alerting.domain.InstanceAlerts.TASK_STALLED;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -154,6 +157,8 @@ class ReceiverStateIT {
     }
 
     step("pause", due, it -> new AlertChange.Updated(it.withRemedy("Resume the cluster.")));
+    AlertOutcome unconfirmed = new AlertOutcome(false, "Automatic failover is paused");
+    step("pause", due, it -> new AlertChange.Updated(it.withOutcome(unconfirmed)));
     step(
         "review",
         due,
@@ -193,16 +198,13 @@ class ReceiverStateIT {
   /** These alerts cannot be paused, reviewed or silenced, but they are grouped. */
   @Test
   void receiversFollowUnstoredAlerts() {
-    List<String> open =
-        new ArrayList<>(
-            List.of(
-                AlertRules.DATABASE_UNAVAILABLE,
-                AlertRules.FAILOVER_UNAVAILABLE,
-                AlertRules.TASK_STALLED));
-    open.forEach(it -> unstored.open(it, new AlertMatch(it, null, null, List.of(), summary(it))));
+    List<AlertRule> open =
+        new ArrayList<>(List.of(DATABASE_UNAVAILABLE, FAILOVER_UNAVAILABLE, TASK_STALLED));
+    open.forEach(
+        it -> unstored.open(it, new AlertMatch(it.id(), null, null, List.of(), summary(it.id()))));
     while (!open.isEmpty()) {
       deliver(unstored::deliver, 30);
-      assertThat(firingKinds()).containsExactlyInAnyOrderElementsOf(open);
+      assertThat(firingKinds()).isEqualTo(open.stream().map(AlertRule::id).collect(toSet()));
       assertThat(pages().values()).containsExactly(new Page(Severity.CRITICAL, false));
       unstored.end(open.removeFirst(), _ -> Optional.of(RECOVERED));
     }
@@ -219,7 +221,7 @@ class ReceiverStateIT {
     String summary = summary(rule.id());
     var match =
         new AlertMatch(
-            cluster, cluster, cluster, List.of(), summary, null, List.of(affected), incident);
+            cluster, cluster, cluster, List.of(), summary, null, List.of(affected), incident, null);
     return new AlertChange.Opened(rule, match, null);
   }
 

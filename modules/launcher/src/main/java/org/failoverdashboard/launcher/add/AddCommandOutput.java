@@ -108,18 +108,19 @@ final class AddCommandOutput {
     if (readiness.path("ready").asBoolean()) {
       return cluster + describeReadyState(explanation);
     }
-    List<Condition> blockingChecks =
+    // A newer instance can report a check that this command does not know.
+    List<Optional<Condition>> blockingChecks =
         readiness
             .path("findings")
             .valueStream()
             .filter(finding -> severity(finding).forbidsFailover())
-            .flatMap(finding -> ReadinessTable.find(finding.path("check").asText()).stream())
+            .map(finding -> ReadinessTable.find(finding.path("check").asText()))
             .toList();
     // The verdict can be newer than the findings.
     if (blockingChecks.isEmpty()) {
       return cluster + " is not ready for failover: " + readiness.at("/verdict/reason").asText();
     }
-    return blockingChecks.equals(List.of(PromotionChecks.AUTOMATIC_FAILOVER_OFF))
+    return blockingChecks.equals(List.of(Optional.of(PromotionChecks.AUTOMATIC_FAILOVER_OFF)))
         ? cluster
             + " is monitored. To enable automatic failover, run: ./failover add "
             + serverArgument
@@ -127,7 +128,7 @@ final class AddCommandOutput {
         : cluster
             + " is monitored, but would not fail over automatically. Fix the blocking"
             + " problems listed above, then run this again."
-            + (blockingChecks.contains(PromotionChecks.LOSS_NOT_ALLOWED)
+            + (blockingChecks.contains(Optional.of(PromotionChecks.LOSS_NOT_ALLOWED))
                 ? dataLossPolicyPrompt(serverArgument)
                 : "");
   }
