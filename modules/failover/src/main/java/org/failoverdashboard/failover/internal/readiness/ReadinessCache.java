@@ -111,12 +111,7 @@ final class ReadinessCache {
   }
 
   void invalidate(ClusterId cluster) {
-    entries.compute(
-        cluster,
-        (id, _) -> {
-          newestInspections.put(id, nextInspection());
-          return null;
-        });
+    update(cluster, nextInspection(), _ -> null);
   }
 
   void retain(Set<ClusterId> clusters) {

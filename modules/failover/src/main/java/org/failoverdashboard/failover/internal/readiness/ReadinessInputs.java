@@ -6,8 +6,10 @@ import java.util.Set;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.ClusterDependents;
 import org.failoverdashboard.core.archive.ArchiveGap;
+import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.core.readiness.Safeguard;
 import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
@@ -30,4 +32,8 @@ public record ReadinessInputs(
   public static final ReadinessInputs NONE =
       new ReadinessInputs(
           List.of(), List.of(), List.of(), ClusterDependents.NONE, Set.of(), List.of(), Map.of());
+
+  DeploymentFacts addTo(DeploymentFacts facts, List<ReplayBacklog> lag) {
+    return facts.withCluster(clientProblems, archiveGaps, dependents.entries(), lag, safeguards);
+  }
 }

@@ -1,7 +1,6 @@
 package org.failoverdashboard.failover.internal.readiness;
 
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,10 +47,12 @@ import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.internal.hosts.HostMonitor;
 import org.failoverdashboard.failover.internal.readiness.ReadinessCache.Entry;
 import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -226,39 +227,26 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   private boolean maintainSettings(ClusterObserved checkedCluster, Duration maxAge)
       throws InterruptedException {
     ClusterObserved observed = monitoring.cluster(clusterId(checkedCluster)).orElse(checkedCluster);
-    boolean clusterIdle =
-        observed.diagnosis().kind().acceptsWrites()
-            && !observed.observations().cluster().paused()
-            && !snapshotProvider.apply(observed).circumstances().failoverRunning();
-    if (!clusterIdle) {
+    ClusterObservations observations = observed.observations();
+    Cluster cluster = observations.cluster();
+    if (!observed.diagnosis().kind().acceptsWrites()
+        || cluster.paused()
+        || snapshotProvider.apply(observed).circumstances().failoverRunning()) {
       return false;
     }
     List<ServerInspection> servers =
         ownership(clusterId(observed)).map(OwnershipResolver::idleServers).orElse(List.of());
-    Lsn position =
-        observed
-            .observations()
-            .primary()
-            .flatMap(NodeObservations::lastKnown)
-            .map(it -> it.position())
-            .orElse(Lsn.ZERO);
+    Optional<ServerState> primary = observations.primary().flatMap(NodeObservations::lastKnown);
+    Lsn position = primary.map(ServerState::position).orElse(Lsn.ZERO);
     boolean settingsChanged =
         leadership.leading()
             && !isSingleNode(observed)
             && walRetention.apply(
-                observed.observations().cluster(),
-                servers,
-                position,
-                inputs(observed).unarchivedSegments());
+                cluster, servers, position, inputs(observed).unarchivedSegments());
     if (leadership.leading()) {
       inspector.unmuteLogs(servers);
     }
-    boolean loginsChanged =
-        logins.runIfDue(
-            observed.observations().cluster(),
-            servers,
-            hosts.facts(observed.observations()),
-            maxAge);
+    boolean loginsChanged = logins.runIfDue(cluster, servers, hosts.facts(observations), maxAge);
     return inspector.testAlterSystem(servers, maxAge) || settingsChanged || loginsChanged;
   }
 
@@ -362,17 +350,11 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   @Override
   public Readiness forSwitchover(ClusterObserved observed) throws InterruptedException {
-    Node primary =
-        observed
-            .observations()
-            .primary()
-            .filter(it -> it.current().isPresent())
-            .map(NodeObservations::node)
-            .orElse(null);
-    if (primary == null) {
+    NodeObservations primary = observed.observations().primary().orElse(null);
+    if (primary == null || primary.current().isEmpty()) {
       return checkNow(observed);
     }
-    List<ServerInspection.Fact> scanned = inspector.scanUnloggedTables(primary, observed);
+    List<ServerInspection.Fact> scanned = inspector.scanUnloggedTables(primary.node(), observed);
     List<ServerInspection.Fact> checked =
         lastInspections(clusterId(observed)).stream()
             .flatMap(server -> server.facts().stream())
@@ -423,7 +405,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
                 .filter(server -> server.node().equals(node) && !isBlockedStandby.test(node))
                 .findFirst()
                 .orElseGet(() -> inspector.inspect(node, observed));
-    OwnershipResolver currentOwnership = ownership(cluster, inspection, UnaryOperator.identity());
+    OwnershipResolver currentOwnership = inspect(cluster, inspection, it -> it).ownership();
     return ReadinessTable.of(
             snapshotProvider.apply(observed),
             deploymentFacts.get().withHosts(hostFacts(observed)),
@@ -480,20 +462,9 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     ReadinessInputs inputs = inputs(observed);
     HostFacts hostFacts = hostFacts(observed);
     List<ReplayBacklog> backlogs = ReplayBacklog.of(inputs.nodeViews(), lastBacklogs(cluster));
+    DeploymentFacts facts = inputs.addTo(deploymentFacts.get().withHosts(hostFacts), backlogs);
     Readiness readiness =
-        ReadinessTable.of(
-            snapshotProvider.apply(observed),
-            deploymentFacts
-                .get()
-                .withHosts(hostFacts)
-                .withCluster(
-                    inputs.clientProblems(),
-                    inputs.archiveGaps(),
-                    inputs.dependents().entries(),
-                    backlogs,
-                    inputs.safeguards()),
-            ownership,
-            time.now());
+        ReadinessTable.of(snapshotProvider.apply(observed), facts, ownership, time.now());
     Optional<Readiness> lastReadiness = latest(cluster.id());
     // Servers that do not respond are no evidence of another owner.
     boolean stillOurs =
@@ -548,20 +519,12 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       throws InterruptedException {
     long number = cache.nextInspection();
     long startNanos = time.nanoTime();
-    return new Inspection(number, startNanos, ownership(cluster, inspectNode, adjustRecord));
-  }
-
-  private OwnershipResolver ownership(
-      Cluster cluster,
-      Function<Node, ServerInspection> inspectNode,
-      UnaryOperator<OwnershipRecord> adjustRecord)
-      throws InterruptedException {
-    Collection<ServerInspection> servers =
-        parallelExecutor.begin(cluster.nodes(), inspectNode::apply).await().values();
-    return new OwnershipResolver(
-            List.copyOf(servers),
-            adjustRecord.apply(ownershipRecords.apply(cluster.id())),
-            managerClient.manages(cluster.id()) ? managerClient.status(cluster) : null)
-        .withLastKnownOwner(ownership(cluster.id()));
+    List<ServerInspection> servers =
+        List.copyOf(parallelExecutor.begin(cluster.nodes(), inspectNode::apply).await().values());
+    OwnershipRecord title = adjustRecord.apply(ownershipRecords.apply(cluster.id()));
+    ManagerStatus manager =
+        managerClient.manages(cluster.id()) ? managerClient.status(cluster) : null;
+    OwnershipResolver found = new OwnershipResolver(servers, title, manager);
+    return new Inspection(number, startNanos, found.withLastKnownOwner(ownership(cluster.id())));
   }
 }
