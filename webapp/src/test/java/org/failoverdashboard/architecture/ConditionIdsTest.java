@@ -25,7 +25,10 @@ final class ConditionIdsTest {
   private static final Pattern LITERAL = Pattern.compile("\"([a-z-]+(, [a-z-]+)*)\"");
 
   /** These also name something else, such as a rule, a field, a path or a page element. */
-  private static final Set<String> HOMONYMS = Set.of();
+  private static final Set<String> HOMONYMS =
+      Set.of(
+          "cloudnativepg failover host-access lag no-primary no-standby not-monitored not-ready patroni paused storm-brake writes-stalled"
+              .split(" "));
 
   @Test
   void eachIdIsInOneSourceFile() throws IOException {
