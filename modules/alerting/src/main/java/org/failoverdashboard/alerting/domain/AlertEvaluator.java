@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertOutcome;
 import org.failoverdashboard.alerting.api.Severity;
@@ -23,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Evaluates the alert rules and determines which alerts to open, update or resolve.
  *
- * <p>Invariants: an alert opens or resolves only after its condition has been stable for the rule's
- * delay, so flapping sends no notifications. An alert never resolves while its condition is
- * unknown.
+ * <p>Invariants: an alert opens once its condition has been present for the rule's delay longer
+ * than it was absent, and resolves after a stable absence. Flapping thus sends no notifications,
+ * and a brief recovery hides no problem. An alert never resolves while its condition is unknown.
  */
 public final class AlertEvaluator {
   /** The longest time that a condition must be absent before its alert resolves. */
@@ -51,6 +52,7 @@ public final class AlertEvaluator {
   private final List<AlertRule> rules;
   private Map<String, Long> pendingSinceByKey = Map.of();
   private @Nullable Long startedNanos;
+  private long evaluatedNanos;
 
   /** The conditions that this instance has observed itself during the warm-up. */
   private final Set<String> warmUpKeys = new HashSet<>();
@@ -126,7 +128,18 @@ public final class AlertEvaluator {
                 findAssignee(newMatch.kind(), assignedIncidents.get(newMatch.hit().cluster()))));
       }
     }
+    Set<String> openKeys = openAlerts.stream().map(Alert::key).collect(Collectors.toSet());
+    // The start of an absent condition moves twice as fast as the clock, which uses up its time.
+    long shiftNanos = 2 * (nowNanos - evaluatedNanos);
+    pendingSinceByKey.forEach((key, since) -> {
+      if (!key.startsWith(RESOLVING)
+          && !openKeys.contains(key)
+          && since + shiftNanos - nowNanos < 0) {
+        nextPendingSince.putIfAbsent(key, since + shiftNanos);
+      }
+    });
     pendingSinceByKey = nextPendingSince;
+    evaluatedNanos = nowNanos;
     return changes;
   }
 

@@ -1,7 +1,12 @@
 package org.failoverdashboard.alerting.domain;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -27,6 +32,13 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
     OVER
   }
 
+  private static final DateTimeFormatter END_FORMAT =
+      DateTimeFormatter.ofPattern("'At' d MMM HH:mm:ss 'UTC: '", Locale.ENGLISH)
+          .withZone(ZoneOffset.UTC);
+
+  /** What an older end says may no longer hold, so it is not the headline. */
+  private static final Duration RECENT_END = Duration.ofMinutes(1);
+
   private static final Comparator<Alert> BY_URGENCY =
       Comparator.comparing((Alert alert) -> !alert.isOpen())
           .thenComparing(alert -> alert.outcome() != null && alert.outcome().recovered())
@@ -40,7 +52,15 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
           .thenComparing(Alert::key);
 
   public Notification {
-    alerts = alerts.stream().sorted(BY_URGENCY).toList();
+    Instant lastEnd =
+        alerts.stream()
+            .flatMap(it -> Stream.ofNullable(it.resolvedAt()))
+            .max(Comparator.naturalOrder())
+            .orElse(Instant.EPOCH);
+    Comparator<Alert> oldEndsLast =
+        Comparator.comparing(
+            it -> it.resolvedAt() != null && it.resolvedAt().plus(RECENT_END).isBefore(lastEnd));
+    alerts = alerts.stream().sorted(oldEndsLast.thenComparing(BY_URGENCY)).toList();
   }
 
   public Severity severity() {
@@ -111,9 +131,12 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
         + (otherAlertCount > 0 ? " (and " + otherAlertCount + " more)" : "");
   }
 
-  /** Returns one line per alert. */
+  /** Returns one line per alert. An end can be sent much later, so it has its time. */
   public List<String> lines() {
-    return alerts.stream().map(Notification::formatSummary).toList();
+    return alerts.stream()
+        .map(it ->
+            (it.resolvedAt() == null ? "" : END_FORMAT.format(it.resolvedAt())) + formatSummary(it))
+        .toList();
   }
 
   static String formatSummary(Alert alert) {

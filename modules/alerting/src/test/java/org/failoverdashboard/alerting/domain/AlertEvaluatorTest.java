@@ -84,6 +84,22 @@ class AlertEvaluatorTest {
     assertThat(newEvaluator.evaluate(facts, List.of(), 1)).hasSize(1);
   }
 
+  /**
+   * A primary that rejects most connections is diagnosed as healthy after each one that succeeds.
+   */
+  @Test
+  void briefRecoveriesDoNotPreventAnAlert() {
+    int second = 0;
+    do {
+      matches.clear();
+      if (second % 48 < 36) {
+        matches.add(AlertMatch.withoutCluster("orders", null, "slow"));
+      }
+    } while (evaluateAt(second++).isEmpty() && second < 600);
+
+    assertThat(second).isBetween(100, 120);
+  }
+
   @Test
   void flappingConditionOpensNoAlert() {
     for (int second = 0; second < 300; second += 30) {

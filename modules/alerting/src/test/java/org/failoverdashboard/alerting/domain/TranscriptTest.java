@@ -101,6 +101,24 @@ class TranscriptTest {
   }
 
   @Test
+  void endThatWaitedForItsGroupStatesItsTime() {
+    orders.losePrimary();
+    orders.promote(2, 8_192);
+    system.run(30);
+    orders.rejoin();
+    system.run(HOUR);
+    orders.set(3, NodeState.DOWN);
+    orders.lossReviewed = true;
+    system.run(60);
+
+    assertThat(system.notifications("chat").getLast().lines())
+        .filteredOn(it -> it.contains("Every standby streams"))
+        .singleElement()
+        .asString()
+        .startsWith("At 20 Dec 03:00:30 UTC: ");
+  }
+
+  @Test
   void losslessFailoverDoesNotStateAnEarlierLoss() {
     orders.losePrimary();
     orders.promote(2, 8_192);
