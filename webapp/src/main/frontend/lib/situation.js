@@ -144,7 +144,7 @@ function withWalRemoval(problem, item) {
 }
 
 function notReady({ verdict, findings }, unhealthy) {
-  const stated = findings.find(({ consequence }) => consequence === verdict.reason);
+  const stated = findings.find(({ consequence }) => verdict.reason.includes(consequence));
   // A standby that looks healthy can still be the reason that there is no candidate.
   const hidden = findings.find(({ node, severity }) => node && ["FORBIDS_BOTH", "FORBIDS_FAILOVER"].includes(severity) && !unhealthy.some(({ name }) => name === node));
   const isSpecific = stated && (stated.node || fixFor(stated));

@@ -21,6 +21,7 @@ const OUTCOME = {
 };
 
 const MANAGED = { word: "Left to its manager", icon: "unknown", tone: "idle" };
+const ATTEMPTED = { word: "Attempted, may fail", icon: "warning", tone: "warning" };
 
 /** A refusal that expires is shown as a delay. */
 export const outcomeLook = ({ outcome }, actsIn) => {
@@ -139,7 +140,7 @@ const NAMED = 5;
 /** All regions with primaries, each in a row. */
 export function losses({ items }) {
   if (items.length === 0) return [h("p", { class: "nothing", "data-key": "none" }, "No region has a primary.")];
-  return [table("What the loss of each region would mean", ["Region", "Primaries", "Automatic failovers", "Would need an operator"], items.map(loss))];
+  return [table("What the loss of each region would mean", ["Region", "Primaries", "Automatic failovers", "May need an operator"], items.map(loss))];
 }
 
 const loss = ({ region, losing, replaced, need_somebody: stuck }) =>
@@ -149,16 +150,16 @@ const loss = ({ region, losing, replaced, need_somebody: stuck }) =>
     h("th", { scope: "row" }, h("a", { href: regionPath(region) }, region)),
     h("td", { "data-label": "Primaries" }, String(losing)),
     h("td", { "data-label": "Automatic failovers" }, String(replaced)),
-    h("td", { "data-label": "Would need an operator", "data-wide": true, class: "wraps" }, stuck.length === 0 ? "none" : stuck.slice(0, NAMED).join(", ") + (stuck.length > NAMED ? ` and ${stuck.length - NAMED} more` : "")),
+    h("td", { "data-label": "May need an operator", "data-wide": true, class: "wraps" }, stuck.length === 0 ? "none" : stuck.slice(0, NAMED).join(", ") + (stuck.length > NAMED ? ` and ${stuck.length - NAMED} more` : "")),
   );
 
-const row = ({ cluster, loses_primary: primary, decision, acts_in_ms: actsIn, writes_wait: waits, blocked_by: blocker, needs_operator: stuck }) =>
+const row = ({ cluster, loses_primary: primary, decision, promotion, acts_in_ms: actsIn, writes_wait: waits, blocked_by: blocker, needs_operator: stuck }) =>
   h(
     "tr",
     { "data-key": cluster, "data-cluster": cluster, "data-outcome": decision.outcome },
     h("th", { scope: "row" }, h("a", { href: clusterPath(cluster) }, cluster)),
     h("td", { "data-label": "Loses" }, primary ? "its primary" : "a standby"),
-    h("td", { "data-label": "Outcome", "data-wide": true, title: waits ?? decision.reason }, badge(blocker && !stuck ? MANAGED : outcomeLook(decision, actsIn)), waits && [" ", badge({ word: "Writes blocked", icon: "rejecting", tone: "warning" })]),
+    h("td", { "data-label": "Outcome", "data-wide": true, title: waits ?? decision.reason }, badge(promotion === "ATTEMPTED" ? ATTEMPTED : blocker && !stuck ? MANAGED : outcomeLook(decision, actsIn)), waits && [" ", badge({ word: "Writes blocked", icon: "rejecting", tone: "warning" })]),
     h("td", { "data-label": "Promoted", "data-wide": true }, decision.would_promote ?? "none"),
     h("td", { "data-label": "Data at risk", title: decision.loss ?? "" }, lost(decision.bytes_at_risk, decision.loss_excluded)),
     h("td", { "data-label": "Blocked by", "data-wide": true, class: "wraps" }, blocker ?? "nothing", blocker && primary && decision.vetoes.map(({ guard }) => [" ", h("code", { class: "quiet" }, guard)])),

@@ -32,6 +32,7 @@ test("a lag that is not stored yet is stated without its start", () => {
 for (const [outcome, guards, facts, word, blocker] of [
   ["FAIL_OVER", [], {}, "Fails over", "nothing"],
   ["FAIL_OVER", [], { writes_wait: "no standby remains", blocked_by: "no standby remains", needs_operator: true }, "Fails over Writes blocked", "no standby remains"],
+  ["FAIL_OVER", [], { promotion: "ATTEMPTED", blocked_by: "b cannot be detached", needs_operator: true }, "Attempted, may fail", "b cannot be detached"],
   ["REFUSE", [], { blocked_by: "no standby can be promoted", needs_operator: true }, "Action required", "no standby can be promoted"],
   ["REFUSE", ["paused"], { blocked_by: "it is paused", needs_operator: true }, "Action required", "it is paused paused"],
   ["REFUSE", ["cool-down"], { acts_in_ms: 5_000 }, "Fails over after 5 s", "nothing"],

@@ -177,6 +177,14 @@ public class ExplainResource {
         .toList();
   }
 
+  private static @Nullable String obstacle(FailoverPrediction prediction) {
+    PromotionForecast forecast = prediction.forecast();
+    if (!prediction.losesPrimary() || forecast.mode() == PromotionMode.AUTOMATIC) {
+      return prediction.writesWait();
+    }
+    return forecast.caveat() == null ? forecast.describe() : forecast.caveat().consequence();
+  }
+
   static ExplanationItem toItem(FailoverPrediction prediction, List<Incident> incidents) {
     String cluster = prediction.cluster().name();
     PromotionForecast forecast = prediction.forecast();
@@ -190,9 +198,7 @@ public class ExplainResource {
             prediction.decision().candidates(), prediction.cluster().policy()),
         forecast.actsIn() == null ? null : forecast.actsIn().toMillis(),
         prediction.writesWait(),
-        prediction.losesPrimary() && forecast.mode() == PromotionMode.MANUAL
-            ? prediction.decision().reason()
-            : prediction.writesWait(),
+        obstacle(prediction),
         RegionLoss.isStuck(prediction),
         OutageEstimate.of(cluster, forecast.mode() != PromotionMode.MANUAL, similarIncidents)
             .plusReplayOf(prediction.replayBacklogs()));

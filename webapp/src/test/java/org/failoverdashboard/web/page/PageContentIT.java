@@ -227,10 +227,10 @@ final class PageContentIT extends BrowserFaultTestBase {
     dashboardBrowser.open("/readiness").awaitLive();
     Locator region = dashboardBrowser.find("#regions tr[data-region='" + primary.region() + "']");
     if (losesInstance) {
-      assertThat(region.locator("[data-label='Would need an operator']")).containsText("orders");
+      assertThat(region.locator("[data-label='May need an operator']")).containsText("orders");
     } else {
       assertThat(region.locator("[data-label='Automatic failovers']")).not().hasText("0");
-      assertThat(region.locator("[data-label='Would need an operator']"))
+      assertThat(region.locator("[data-label='May need an operator']"))
           .not()
           .containsText("orders");
     }

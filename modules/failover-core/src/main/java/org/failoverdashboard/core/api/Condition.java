@@ -92,6 +92,8 @@ public interface Condition {
   enum Trait {
     /** The standby cannot be detached, so its final WAL position is unknown. */
     PREVENTS_DETACH,
+    /** Whether the rules allow a failover depends on where the last WAL arrives. */
+    MAY_PREVENT_FAILOVER,
     PREVENTS_REWIND,
     /** The host script cannot stop or start the server. */
     BREAKS_HOST_SCRIPT,

@@ -15,7 +15,7 @@ public record PromotionForecast(
   /** How a failed primary is replaced. It says nothing about the clients. */
   public enum PromotionMode {
     AUTOMATIC,
-    /** A failover starts automatically, but a readiness finding may make it fail. */
+    /** A failover starts automatically, but a readiness finding may make it fail or be refused. */
     ATTEMPTED,
     /** The rules start no failover. */
     MANUAL

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
@@ -81,6 +82,10 @@ public final class PromotionForecaster {
         .standbyBlocker(candidate, Severity::forbidsFailover)
         .or(() -> readiness.clusterBlockers(Severity.FORBIDS_BOTH::equals).stream().findFirst())
         .or(() -> findNeededUndetachable(snapshot, readiness))
+        .or(() ->
+            readiness.findings().stream()
+                .filter(it -> it.has(Trait.MAY_PREVENT_FAILOVER))
+                .findFirst())
         .or(() ->
             readiness.unverified().stream()
                 .filter(it -> it.severity().preventsReadiness())

@@ -2,6 +2,7 @@ package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
+import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 import static org.failoverdashboard.core.domain.MaintenanceRules.LIMIT_SETTINGS;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.check;
@@ -30,10 +31,10 @@ public final class PromotionChecks {
   public static final ReadinessCheck LOSS_NOT_ALLOWED =
       check(ManualFailoverRequest.LOSS_NOT_ALLOWED, FORBIDS_FAILOVER)
           .given(PromotionChecks::isLossRefused)
-          .inCluster(context -> Stream.of(context.lost().reason()))
+          .inCluster(context -> Stream.of(context.describeRefusal()))
           .texts(
               "a promotion may lose more than the policy allows",
-              "Automatic failover would be refused: {name}.",
+              "{name}.",
               "Restore any unavailable standbys. Then enable synchronous replication on the cluster's inventory page, or set the acceptable loss with max_loss_bytes, for example 16 MiB.")
           .traits(Trait.INTENTIONAL, Trait.RESOLVED_BY_DURABILITY)
           .fixedBy(Fix.EDIT_CLUSTER);
@@ -123,28 +124,48 @@ public final class PromotionChecks {
                   "standbys respond, but none receives WAL",
                   "No standby is streaming, so a primary failure could not be confirmed and no automatic failover would start.",
                   "Restore streaming on at least one standby. Check its log for the cause."),
+          check("synchronous-not-promotable", WORTH_KNOWING)
+              .given(it ->
+                  it.refusalReason().isEmpty()
+                      && it.managesStandbys()
+                      && it.cluster().policy().maxLossBytes() == 0)
+              .onStandbys((context, it) ->
+                  it.hitIf(it.has(Kind.RECEIVER) && confirmsWithoutPromotion(context, it)))
+              .texts(
+                  "a streaming standby counts as synchronous but cannot be promoted, and the policy allows no data loss",
+                  "{node} can confirm commits but cannot be promoted, so a failover is refused if only {node} has the last WAL.",
+                  "Make {node} promotable, or remove it from synchronous_standby_names.")
+              .traits(Trait.MAY_PREVENT_FAILOVER),
           check("nobody-left", FORBIDS_BOTH)
               .given(context ->
                   context.candidates().allMatch(it -> context.blocksPromotion(it.node())))
               .inCluster(context -> context.candidates().map(it -> it.node().name()))
               .texts(
                   "an earlier check blocks every candidate",
-                  "No standby can be promoted: other findings block {name}.",
+                  "No standby is fit for promotion: other findings block {name}.",
                   "Fix the findings of at least one standby."),
           check("refused-by-rule", FORBIDS_FAILOVER)
               .detect(context ->
                   context.refusalReason().stream()
                       .filter(reason -> context.cluster().nodes().size() > 1)
                       .filter(reason -> !isLossRefused(context))
-                      .map(reason -> Hit.clusterWide(reason, context.lost().rule())))
+                      .map(reason ->
+                          Hit.clusterWide(context.describeRefusal(), context.lost().rule())))
               .texts(
                   "the rules would refuse a failover for another reason",
-                  "Automatic failover would be refused: {name}.",
+                  "{name}.",
                   "See rule {value} in docs/reference/rules-and-checks.md.")
               .traits(Trait.INTENTIONAL),
           AUTOMATIC_FAILOVER_OFF);
 
   private PromotionChecks() {}
+
+  private static boolean confirmsWithoutPromotion(
+      ReadinessContext context, ServerInspection standby) {
+    return !standby.node().maintenance()
+        && context.lost().candidates().stream()
+            .anyMatch(it -> it.node().equals(standby.node()) && it.synchronous() && !it.eligible());
+  }
 
   private static boolean isLossRefused(ReadinessContext context) {
     return context.lost().rule().equals(ManualFailoverRequest.LOSS_NOT_ALLOWED);

@@ -159,6 +159,13 @@ record ReadinessContext(
     return refusalReason(lost);
   }
 
+  /** The supervisor does not know that a standby cannot be detached until it has tried. */
+  String describeRefusal() {
+    boolean starts = !undetachable.isEmpty() && refusalReason(predictFailover(snapshot)).isEmpty();
+    return (starts ? "A failover could not finish: " : "Automatic failover would be refused: ")
+        + lost.reason();
+  }
+
   static Optional<String> refusalReason(Decision decision) {
     boolean refusalIsTemporary =
         decision.rule().equals("failover-running")

@@ -10,7 +10,9 @@ import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FindingAlert.Evidence;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
+import org.failoverdashboard.core.domain.PromotionForecaster;
 import org.failoverdashboard.core.domain.RegionFailure;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
@@ -99,7 +101,10 @@ final class RegionChecks {
         .filter(_ -> context.refusalReason().isEmpty())
         .map(primary -> primary.node().region())
         .flatMap(region ->
-            ReadinessContext.refusalReason(RuleTable.decide(simulateRegionLoss(context, region)))
+            ReadinessContext.refusalReason(
+                PromotionForecaster.forecast(
+                        simulateRegionLoss(context, region), Readiness.NO_FINDINGS)
+                    .decision())
                 .map(reason -> Hit.clusterWide(region, reason))
                 .stream());
   }

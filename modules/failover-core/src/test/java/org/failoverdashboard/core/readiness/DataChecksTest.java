@@ -113,6 +113,7 @@ class DataChecksTest {
         .addFact("alpha", Kind.LOCALES, "153.14", "ICU", "")
         .addFact("beta", Kind.LOCALES, "153.120", "ICU", "");
 
-    assertThat(servers.findings()).containsExactly("other-locales beta");
+    assertThat(servers.findings())
+        .containsExactly("other-locales beta", "synchronous-not-promotable beta");
   }
 }

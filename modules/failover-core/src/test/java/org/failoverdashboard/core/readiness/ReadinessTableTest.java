@@ -265,6 +265,9 @@ class ReadinessTableTest {
             "loss-not-allowed"),
         new Case(it -> it.set("beta", "fsync", "off"), "no-fsync beta"),
         new Case(
+            _ -> new Answers(TestCluster.healthy().neverPromote("beta")),
+            "synchronous-not-promotable beta"),
+        new Case(
             it -> it.addFact("alpha", Kind.PASSWORD_END, "replicator", "2027-01-01", ""),
             "password-ends"),
         new Case(
@@ -417,7 +420,8 @@ class ReadinessTableTest {
                 it.addFact("alpha", Kind.LOCALES, "2.27", "", "")
                     .addFact("beta", Kind.LOCALES, "2.36", "", "")
                     .addFact("gamma", Kind.LOCALES, "2.27", "", ""),
-            "other-locales beta"),
+            "other-locales beta",
+            "synchronous-not-promotable beta"),
         new Case(
             it -> it.refusesConnection("beta", "28P01").refusesConnection("gamma", "28P01"),
             "nobody-left",

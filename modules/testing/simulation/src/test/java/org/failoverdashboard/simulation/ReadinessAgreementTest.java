@@ -4,17 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
@@ -60,7 +61,7 @@ final class ReadinessAgreementTest {
   private final Set<String> seenChecks = new HashSet<>();
   private final Map<String, Integer> outcomes = new TreeMap<>();
 
-  /** Cases in which the primary's last WAL reached only some standbys, which cannot be foreseen. */
+  /** Cases in which the primary's last WAL reached another standby but not the candidate. */
   private int decidedByLastWal;
 
   @Test
@@ -127,16 +128,12 @@ final class ReadinessAgreementTest {
       List<SimulatedServer> streaming =
           servers.stream().filter(it -> it.receiver().streaming()).toList();
       AtomicReference<String> candidate = new AtomicReference<>();
-      AtomicBoolean unequalWal = new AtomicBoolean();
+      Map<String, Long> positions = new TreeMap<>();
       run.onDecision(decision -> {
         if (run.recorded(spec).term() == 1) {
-          unequalWal.set(
-              streaming.stream()
-                      .filter(SimulatedServer::works)
-                      .map(SimulatedServer::position)
-                      .distinct()
-                      .count()
-                  > 1);
+          streaming.stream()
+              .filter(SimulatedServer::works)
+              .forEach(it -> positions.put(it.name(), it.position().bytes()));
           if (decision.outcome() == DecisionOutcome.FAIL_OVER) {
             candidate.set(candidate(decision));
           }
@@ -152,7 +149,17 @@ final class ReadinessAgreementTest {
 
       Supplier<String> context =
           () -> forecast.describe() + "\n" + run.state() + "\n" + run.trace();
-      if (predicted != null && !predicted.equals(chosen) && unequalWal.get()) {
+      if (predicted != null && !predicted.equals(chosen)) {
+        // Only more WAL elsewhere changes the candidate. A refusal must have been predicted.
+        assertThat(
+                chosen != null
+                    || (forecast.mode() == PromotionMode.ATTEMPTED
+                        && readiness.has(Trait.MAY_PREVENT_FAILOVER)))
+            .as(context)
+            .isTrue();
+        assertThat(chosen == null ? Collections.max(positions.values()) : positions.get(chosen))
+            .as(context)
+            .isGreaterThan(positions.get(predicted));
         decidedByLastWal++;
         return;
       }
@@ -170,6 +177,9 @@ final class ReadinessAgreementTest {
         assertThat(VerdictRules.of(leading, readiness, forecast).reason())
             .containsPattern("^If [^.]*" + predicted + "[^.]* automatically")
             .doesNotContain("would be refused");
+        assertThat(readiness.findings())
+            .as(context)
+            .noneMatch(it -> it.consequence().contains("would be refused"));
       }
       outcomes.merge(loss + " " + forecast.mode(), 1, Integer::sum);
     }
