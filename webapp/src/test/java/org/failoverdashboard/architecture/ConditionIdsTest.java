@@ -3,6 +3,7 @@ package org.failoverdashboard.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** A second mention of an ID would survive a rename, and silently change a decision. */
 final class ConditionIdsTest {
   private static final Pattern SOURCE =
-      Pattern.compile("(?!.*/(testing|test|target|node_modules)/).*/src/main/.*[.](java|js)");
+      Pattern.compile("(?!.*/(test|node_modules)/).*[.](java|js)");
   private static final Pattern LITERAL = Pattern.compile("\"([a-z-]+(, [a-z-]+)*)\"");
 
   /** These also name something else, such as a rule, a field, a path or a page element. */
@@ -38,10 +39,11 @@ final class ConditionIdsTest {
                 AlertRules.RULES.stream().map(AlertRule::id))
             .toList();
     Map<String, Set<String>> files = new TreeMap<>();
-    try (Stream<Path> paths =
-        Stream.concat(
-            Files.walk(Path.of("../modules")), Files.walk(Path.of("../webapp/src/main")))) {
-      for (Path file : paths.filter(it -> SOURCE.matcher(it.toString()).matches()).toList()) {
+    try (Stream<Path> modules = Files.list(Path.of("../modules"))) {
+      for (Path file :
+          Stream.concat(modules, Stream.of(Path.of(".")))
+              .flatMap(ConditionIdsTest::sources)
+              .toList()) {
         LITERAL
             .matcher(Files.readString(file))
             .results()
@@ -55,5 +57,14 @@ final class ConditionIdsTest {
     assertThat(files).hasSizeGreaterThan(150);
     files.values().removeIf(it -> it.size() == 1);
     assertThat(files).containsOnlyKeys(HOMONYMS);
+  }
+
+  private static Stream<Path> sources(Path module) {
+    Path root = module.resolve("src/main");
+    try (Stream<Path> files = Files.exists(root) ? Files.walk(root) : Stream.empty()) {
+      return files.filter(it -> SOURCE.matcher(it.toString()).matches()).toList().stream();
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 }

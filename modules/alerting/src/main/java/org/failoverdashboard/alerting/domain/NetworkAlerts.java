@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.domain;
 
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -64,9 +65,13 @@ final class NetworkAlerts {
         .detect(facts ->
             facts.network().degradations().stream()
                 .filter(it -> List.of(scopes).contains(it.location().scope()))
-                .map(it -> match(it, facts))
-                // The measurements take longer to show that a slow region has failed.
-                .filter(it -> !RegionAlerts.lostRegionCodes(facts).contains(it.region())));
+
+                // A lost region explains its links, and the measurements take longer to show its
+                // loss.
+                .filter(it ->
+                    Collections.disjoint(
+                        it.location().regions(), RegionAlerts.lostRegionCodes(facts)))
+                .map(it -> match(it, facts)));
   }
 
   private static AlertMatch match(RecordedDegradation recorded, AlertFacts facts) {

@@ -63,6 +63,22 @@ class NetworkAlertsTest {
   }
 
   @Test
+  void lostRegionExplainsItsLinks() {
+    var link = new Degradation(FaultLocation.link("a", "b"), "Down.", "", "");
+    var recorded = new RecordedDegradation(new UUID(0, 1), link, List.of("mail"), Duration.ZERO);
+    var network = new NetworkFacts(List.of(recorded), List.of(), List.of(), Optional.empty());
+    ClusterView[] views =
+        Stream.of("mail", "orders")
+            .map(it ->
+                Fleets.cluster(it, Diagnosis.Kind.DEGRADED, NodeState.PRIMARY, NodeState.DOWN)
+                    .view())
+            .toArray(ClusterView[]::new);
+
+    assertThat(keys(network, "c", views[0])).anyMatch(it -> it.endsWith("/link-degraded"));
+    assertThat(keys(network, "c", views)).noneMatch(it -> it.endsWith("/link-degraded"));
+  }
+
+  @Test
   void groupIsAtRiskWithoutProtectionOrWithAWarning() {
     assertThat(keys(group(true), "c")).isEmpty();
     assertThat(keys(group(false), "c")).containsExactly("fleet/group-at-risk");
