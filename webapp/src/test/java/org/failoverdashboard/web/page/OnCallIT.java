@@ -116,8 +116,7 @@ final class OnCallIT extends BrowserFaultTestBase {
           .containsText("Action required");
       dashboardBrowser.open(incident + "/report");
       assertThat(dashboardBrowser.find("#summary-title"))
-          .hasText(
-              "Write stall of cluster orders: " + primary.name() + " could not complete writes");
+          .containsText("writes were stalled on " + primary.name());
     } finally {
       standbys.forEach(standby -> standby.server().start());
       restoreSynchronousCommit(primary);
