@@ -13,6 +13,7 @@ import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.ExceptionCauses;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.errors.PreviewOutdatedException;
 import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
@@ -44,7 +45,7 @@ public final class ProblemFactory {
           Optional.of(conflictProblem(conflict.violation()));
       case NotInInventoryException _, UnknownIncidentException _ ->
           Optional.of(Problem.of("not-found", 404, "Not found", message));
-      case StaleVersionException _ ->
+      case StaleVersionException _, PreviewOutdatedException _ ->
           Optional.of(Problem.of("changed-meanwhile", 412, "Version conflict", message));
       case VersionRequiredException _ ->
           Optional.of(Problem.of("version-required", 428, "If-Match header required", message));
