@@ -7,6 +7,7 @@ import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.NotFoundException;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.PUT;
@@ -14,15 +15,19 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
+import java.util.Arrays;
+import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.User;
 import org.failoverdashboard.access.api.UserForm;
 import org.failoverdashboard.access.api.UserService;
+import org.failoverdashboard.web.inventory.EntityTags;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.failoverdashboard.web.rest.RequestBodies;
@@ -71,23 +76,28 @@ public class UsersResource {
 
   @GET
   @Path("{name}")
-  @Operation(summary = "Get a user")
+  @Operation(summary = "Get a user; the ETag is its version")
   @APIResponse(responseCode = "200", description = "The user")
   public User user(@PathParam("name") String name) {
-    return userService
-        .find(name)
-        .orElseThrow(() -> new NotFoundException("There is no user called " + name + "."));
+    User user = find(name);
+    response.setHeader(HttpHeaders.ETAG, "\"" + user.version() + "\"");
+    return user;
   }
 
   @PUT
   @Path("{name}")
   @Operation(
       summary = "Update a user's permissions, password or status",
-      description = "Omitted fields are unchanged. All sessions of the user end.")
+      description =
+          "Omitted fields are unchanged, and an empty list of grants removes all permissions."
+              + " All sessions of the user end. If-Match is optional.")
   @APIResponse(responseCode = "200", description = "The updated user")
-  public User change(@PathParam("name") String name, @Nullable UserForm form) {
-    userService.update(
-        name, RequestBodies.require(form, "name, password and grants"), caller.actor());
+  public User change(
+      @PathParam("name") String name,
+      @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
+      @Nullable UserForm form) {
+    UserForm changes = RequestBodies.require(form, "name, password and grants");
+    userService.update(name, changes, expectedVersion(name, ifMatch), caller.actor());
     User updatedUser = user(name);
     response.setHeader(
         PermissionHolders.WARNING_HEADER, holders.warningHeader(updatedUser.grants()));
@@ -96,10 +106,11 @@ public class UsersResource {
 
   @DELETE
   @Path("{name}")
-  @Operation(summary = "Delete a user")
+  @Operation(summary = "Delete a user", description = "If-Match is optional.")
   @APIResponse(responseCode = "204", description = "Deleted")
-  public void delete(@PathParam("name") String name) {
-    userService.delete(name, caller.actor());
+  public void delete(
+      @PathParam("name") String name, @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch) {
+    userService.delete(name, expectedVersion(name, ifMatch), caller.actor());
   }
 
   @POST
@@ -108,5 +119,25 @@ public class UsersResource {
   @APIResponse(responseCode = "204", description = "Signed out")
   public void signOut(@PathParam("name") String name) {
     userService.signOutEverywhere(name, caller.actor());
+  }
+
+  private User find(String name) {
+    return userService
+        .find(name)
+        .orElseThrow(() -> new NotFoundException("There is no user called " + name + "."));
+  }
+
+  /** The versions of a user have no order, so any of several tags may be the current one. */
+  private long expectedVersion(String name, @Nullable String ifMatch) {
+    if (ifMatch == null || ifMatch.isBlank() || ifMatch.strip().equals("*")) {
+      return UserService.ANY_VERSION;
+    }
+    List<Long> versions =
+        Arrays.stream(ifMatch.split(",", -1)).map(EntityTags::parseIfMatch).toList();
+    return userService
+        .find(name)
+        .map(User::version)
+        .filter(versions::contains)
+        .orElse(versions.getFirst());
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * after a proxy that compressed the answer, or {@code "7-gzip"} (Apache's DeflateAlterETag; Caddy
  * and Jetty do the like). {@code *} stands for any version, and several may be given (13.1.1).
  */
-final class EntityTags {
+public final class EntityTags {
   private static final Pattern ETAG_PATTERN =
       Pattern.compile("(?:W/)?\"?(\\d{1,18})(?:--?(?:gzip|br|zstd))?\"?");
 
@@ -28,7 +28,7 @@ final class EntityTags {
    *
    * @throws VersionRequiredException when the header is missing
    */
-  static long parseIfMatch(@Nullable String ifMatch) {
+  public static long parseIfMatch(@Nullable String ifMatch) {
     if (ifMatch == null || ifMatch.isBlank()) {
       throw new VersionRequiredException();
     }

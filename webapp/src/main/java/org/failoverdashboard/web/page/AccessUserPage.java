@@ -67,7 +67,7 @@ public class AccessUserPage {
     if (username.isEmpty()) {
       userService.create(read("name", "password", "grants"), caller.actor());
     } else {
-      userService.update(username, readChanges(), caller.actor());
+      userService.update(username, readChanges(), UserService.ANY_VERSION, caller.actor());
     }
   }
 
@@ -81,7 +81,8 @@ public class AccessUserPage {
 
   public void delete() {
     if (form.confirmsDeletion(username)) {
-      form.submit(() -> userService.delete(username, caller.actor()), LIST_PATH);
+      form.submit(
+          () -> userService.delete(username, UserService.ANY_VERSION, caller.actor()), LIST_PATH);
     }
   }
 

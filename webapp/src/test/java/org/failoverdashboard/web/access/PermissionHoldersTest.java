@@ -41,7 +41,7 @@ class PermissionHoldersTest {
   }
 
   private static User user(String name, String grant, boolean disabled) {
-    return new User(name, List.of(grant), false, disabled, false, null, null, null, null);
+    return new User(name, List.of(grant), false, disabled, false, null, null, null, null, 0);
   }
 
   private static ApiKey key(String name, Instant expiresAt) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param passwordEndsAt when a temporary password expires; null if it does not
  * @param createdAt null for the configured administrator
  * @param signedInAt the last sign-in on the sign-in page; null if none
+ * @param version changes with the permissions, the password and the disabled state; never negative
  */
 public record User(
     String name,
@@ -24,7 +25,8 @@ public record User(
     @Nullable String provider,
     @Nullable Instant passwordEndsAt,
     @Nullable Instant createdAt,
-    @Nullable Instant signedInAt) {
+    @Nullable Instant signedInAt,
+    long version) {
 
   public User {
     grants = List.copyOf(grants);

@@ -5,12 +5,16 @@ import java.util.Optional;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.errors.StaleVersionException;
 
 /**
  * Manages user accounts. Each change is recorded as an event and reaches all instances within a few
  * seconds. Changes require the control database.
  */
 public interface UserService {
+  /** Skips the version check. It is not -1, which stands for a form without a version. */
+  long ANY_VERSION = Long.MIN_VALUE;
+
   /** Returns all users, sorted by name. */
   List<User> all();
 
@@ -26,14 +30,16 @@ public interface UserService {
    *
    * @throws InvalidInputException if a field is invalid, or no administrator would remain
    * @throws NotInInventoryException if the user does not exist
+   * @throws StaleVersionException if the user no longer has this version
    */
-  void update(String name, UserForm form, Actor actor);
+  void update(String name, UserForm form, long version, Actor actor);
 
   /**
    * @throws InvalidInputException if no administrator would remain
    * @throws NotInInventoryException if the user does not exist
+   * @throws StaleVersionException if the user no longer has this version
    */
-  void delete(String name, Actor actor);
+  void delete(String name, long version, Actor actor);
 
   /**
    * Revokes all tokens of a user.

@@ -1,10 +1,12 @@
 package org.failoverdashboard.access.domain;
 
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.User;
+import org.failoverdashboard.common.secrets.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +53,17 @@ public record UserAccount(
         issuer,
         passwordEndsAt,
         createdAt,
-        signedInAt);
+        signedInAt,
+        version());
+  }
+
+  /**
+   * Derives the version from the stamp, which every edit advances, and from the grants, which an
+   * identity provider changes without advancing the stamp.
+   */
+  public long version() {
+    byte[] digest = Sha256.of(stamp + " " + RoleGrant.formatAll(grants));
+    return Integer.toUnsignedLong(ByteBuffer.wrap(digest).getInt());
   }
 
   /** Without the hash. */

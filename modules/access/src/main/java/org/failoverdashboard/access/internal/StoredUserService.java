@@ -19,6 +19,7 @@ import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.regions.api.errors.StaleVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +66,7 @@ public class StoredUserService implements UserService {
   }
 
   @Override
-  public void update(String name, UserForm form, Actor actor) {
+  public void update(String name, UserForm form, long version, Actor actor) {
     UserFormValidator.validateUpdate(name, form);
     rejectIfConfiguredAdmin(name, "is defined in the configuration and cannot be changed here");
     refuseIfExternal(name, "password", form.password());
@@ -77,6 +78,7 @@ public class StoredUserService implements UserService {
     updateUser(
         name,
         user -> {
+          requireVersion(user, version);
           if (form.grants() != null) {
             user.assignGrants(UserFormValidator.grants(form.grants()));
           }
@@ -95,9 +97,24 @@ public class StoredUserService implements UserService {
   }
 
   @Override
-  public void delete(String name, Actor actor) {
+  public void delete(String name, long version, Actor actor) {
     rejectIfConfiguredAdmin(name, "is defined in the configuration and cannot be deleted");
-    updateUser(name, _ -> false, "access.person.deleted", actor, name + " was deleted");
+    updateUser(
+        name,
+        user -> {
+          requireVersion(user, version);
+          return false;
+        },
+        "access.person.deleted",
+        actor,
+        name + " was deleted");
+  }
+
+  private static void requireVersion(UserEntity user, long version) {
+    long storedVersion = user.toAccount().version();
+    if (version != ANY_VERSION && version != storedVersion) {
+      throw new StaleVersionException("User " + user.name(), version, storedVersion);
+    }
   }
 
   @Override
@@ -175,7 +192,13 @@ public class StoredUserService implements UserService {
 
   private void writeAndRefresh(Runnable write) {
     database.requireMigrated();
-    write.run();
+    try {
+      write.run();
+    } catch (StaleVersionException e) {
+      // A reload must show the change that another instance made.
+      accountCache.refresh();
+      throw e;
+    }
     accountCache.refresh();
   }
 
