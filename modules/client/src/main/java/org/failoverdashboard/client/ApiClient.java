@@ -107,6 +107,11 @@ public final class ApiClient {
     return update(path, fields, "?dry_run=true");
   }
 
+  /** Like {@link #update}, and fails if the result of {@link #planUpdate} no longer holds. */
+  public JsonNode updateAsPlanned(String path, ObjectNode fields, JsonNode plan) {
+    return update(path, fields, "?preview_digest=" + plan.path("preview_digest").asText());
+  }
+
   private JsonNode update(String path, ObjectNode fields, String query) {
     Reply current = sendGet(path, JSON_MEDIA_TYPE);
     JsonNode updated = ((ObjectNode) parseJson(requireSuccess(current))).setAll(fields);

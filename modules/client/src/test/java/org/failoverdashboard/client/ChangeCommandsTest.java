@@ -192,14 +192,15 @@ class ChangeCommandsTest extends ClientFixture {
   void appliesOnlyConfirmedInventoryDifferences(@TempDir Path directory) throws IOException {
     String applyCommand =
         "inventory apply --prune " + Files.writeString(directory.resolve("Nodes.CSV"), "a;b");
-    String plan = "200 {'changes':[{'what':'cluster','name':'old','action':'deleted'}]}";
+    String plan =
+        "200 {'changes':[{'what':'cluster','name':'old','action':'deleted'}],'preview_digest':'shown'}";
     typedInput = "y";
-    respond("/inventory/import", plan, plan.replace("old", "new"));
+    respond("/inventory/import", plan, "412 {'detail':'The plan has changed'}", plan);
     run(3, applyCommand);
     assertThat(out).contains("- delete cluster old");
-    assertThat(requests).allMatch(request -> request.line().contains("dry_run=true"));
+    assertThat(err).contains("The plan has changed");
     run(0, applyCommand);
-    assertThat(requests.getLast().line()).contains("dry_run=false&prune=true");
+    assertThat(requests.getLast().line()).contains("dry_run=false&preview_digest=shown&prune=true");
     assertThat(requests.getLast().contentType()).isEqualTo("text/csv");
   }
 }

@@ -27,6 +27,15 @@ class PolicyCommandTest extends ClientFixture {
   }
 
   @Test
+  void confirmedChangeIsBoundToItsPlan() {
+    String policy = "200 {'cool_down_ms':60000}";
+    respond("/clusters/b/policy", policy, policy, "200 {'preview_digest':'shown'}", policy);
+    typedInput = "y";
+    run(0, "policy set b cool_down=2m");
+    assertThat(requests.getLast().line()).isEqualTo("PUT /clusters/b/policy?preview_digest=shown");
+  }
+
+  @Test
   void profileSuppliesDelaysNotSetExplicitly() {
     run(0, "policy set b shutdown_grace=30s profile=fastest -y");
     assertThat(requests.getLast().body())

@@ -3,11 +3,17 @@ package org.failoverdashboard.web.inventory;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.QueryParam;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
+import org.failoverdashboard.common.PreviewDigest;
+import org.jspecify.annotations.Nullable;
 
-/** The query parameter that every inventory edit accepts. */
+/** The query parameters that every inventory edit accepts. */
 public class EditQuery {
   @QueryParam("dry_run")
   @DefaultValue("false")
   @Parameter(description = "Change nothing, and return 200 with the plan, as an import does")
   boolean dryRun;
+
+  @QueryParam(PreviewDigest.NAME)
+  @Parameter(description = PreviewDigest.DESCRIPTION)
+  @Nullable String shown;
 }

@@ -56,7 +56,7 @@ public class InventoryRequestHandler {
    * @param check whether the servers of new nodes must respond; otherwise they are not contacted
    */
   Response respond(InventoryEdit edit, EditQuery query, boolean check, Supplier<Response> saved) {
-    EditPlan plan = apply(edit, new Options(query.dryRun, ServerCheck.of(check)));
+    EditPlan plan = apply(edit, new Options(query.dryRun, ServerCheck.of(check), query.shown));
     return query.dryRun
         ? Response.ok(InventoryResource.Imported.of(true, plan)).build()
         : saved.get();

@@ -18,6 +18,7 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.alerting.api.AlertingForm;
 import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.regions.api.edits.EditPlan;
 import org.failoverdashboard.regions.api.edits.EditPlan.Effect;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
@@ -40,9 +41,10 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class InventoryResource {
   /** What an import did, or what any edit would do. */
-  public record Imported(boolean dryRun, List<InventoryChange> changes, List<Effect> effects) {
+  public record Imported(
+      boolean dryRun, List<InventoryChange> changes, List<Effect> effects, String previewDigest) {
     static Imported of(boolean dryRun, EditPlan plan) {
-      return new Imported(dryRun, plan.changes(), plan.effects());
+      return new Imported(dryRun, plan.changes(), plan.effects(), plan.digest());
     }
   }
 
@@ -115,11 +117,13 @@ public class InventoryResource {
                   "true: each new server must respond. false: new servers are not contacted. By default, those that respond are checked")
           @QueryParam("check")
           @Nullable Boolean check,
+      @Parameter(description = PreviewDigest.DESCRIPTION) @QueryParam(PreviewDigest.NAME)
+          @Nullable String shown,
       ConfigurationDocument document) {
     return importDocument(
         InventoryRequestHandler.requireBody(document),
         prune,
-        new Options(dryRun, ServerCheck.of(check)));
+        new Options(dryRun, ServerCheck.of(check), shown));
   }
 
   @POST
@@ -131,13 +135,14 @@ public class InventoryResource {
       @QueryParam("dry_run") @DefaultValue("false") boolean dryRun,
       @QueryParam("prune") @DefaultValue("false") boolean prune,
       @QueryParam("check") @Nullable Boolean check,
+      @QueryParam(PreviewDigest.NAME) @Nullable String shown,
       CsvServerList table) {
     InventoryForm form = InventoryRequestHandler.requireBody(table).mergeInto(editor.export());
     return table.withLineNumbers(() ->
         importDocument(
             ConfigurationDocument.of(form, null),
             prune,
-            new Options(dryRun, ServerCheck.of(check))));
+            new Options(dryRun, ServerCheck.of(check), shown)));
   }
 
   private Imported importDocument(ConfigurationDocument document, boolean prune, Options options) {

@@ -46,6 +46,27 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   @Test
+  void importAppliesOnlyThePlanOfItsDryRun() throws IOException, InterruptedException {
+    String region = "regions: [{code: here, name: %s, latitude: 1, longitude: 2}]";
+    String document = region.formatted("Mine");
+    String outdated = importBoundToDryRun(document);
+    adminRestClient.post("/inventory/import", YAML, region.formatted("Theirs"));
+    try {
+      assertThat(adminRestClient.post(outdated, YAML, document).status()).isEqualTo(412);
+      assertThat(adminRestClient.get("/regions/here").text()).contains("Theirs");
+      assertThat(adminRestClient.post(importBoundToDryRun(document), YAML, document).status())
+          .isEqualTo(200);
+    } finally {
+      adminRestClient.delete("/regions/here", "*");
+    }
+  }
+
+  private String importBoundToDryRun(String document) throws IOException, InterruptedException {
+    JsonNode plan = adminRestClient.post("/inventory/import?dry_run=true", YAML, document).json();
+    return "/inventory/import?preview_digest=" + plan.path("preview_digest").asText();
+  }
+
+  @Test
   void reimportingExportChangesNothing() throws IOException, InterruptedException {
     JsonNode changes =
         adminRestClient.post("/inventory/import?prune=true", YAML, before).json().path("changes");

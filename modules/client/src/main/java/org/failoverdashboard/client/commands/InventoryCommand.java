@@ -110,7 +110,7 @@ final class InventoryCommand {
     @Override
     protected ExitStatus run(ClientSession session) {
       byte[] document = readDocument(session.terminal());
-      JsonNode plan = submitImport(session, document, true);
+      JsonNode plan = submitImport(session, document, "dry_run=true");
       String differences = formatDifferences(plan);
       String effects = EditEffects.format(plan);
       if (confirmation.dryRun || differences.isEmpty()) {
@@ -123,12 +123,8 @@ final class InventoryCommand {
       }
       session.printMessage(differences + effects);
       confirmation.require(session, "Apply these changes?");
-      if (!confirmation.yes
-          && !formatDifferences(submitImport(session, document, true)).equals(differences)) {
-        throw ClientException.refused(
-            "The inventory changed after the plan was shown. Nothing was applied. Run the command again.");
-      }
-      JsonNode result = submitImport(session, document, false);
+      String shown = confirmation.yes ? "" : "&preview_digest=" + text(plan, "preview_digest");
+      JsonNode result = submitImport(session, document, "dry_run=false" + shown);
       String actualEffects = EditEffects.format(result);
       session.printResult(
           result, "\nApplied." + (actualEffects.equals(effects) ? "" : actualEffects));
@@ -151,11 +147,11 @@ final class InventoryCommand {
       }
     }
 
-    private JsonNode submitImport(ClientSession session, byte[] document, boolean dryRun) {
+    private JsonNode submitImport(ClientSession session, byte[] document, String query) {
       return session
           .api()
           .post(
-              "/inventory/import?dry_run=%s&prune=%s".formatted(dryRun, prune)
+              "/inventory/import?%s&prune=%s".formatted(query, prune)
                   + (check == null ? "" : "&check=" + check),
               (format == null ? FileFormat.fromExtension(file) : format).mediaType,
               document);

@@ -65,13 +65,18 @@ final class PolicyCommand {
         session.printResult(current, "No changes.");
         return ExitStatus.OK;
       }
-      String plan = changeTable + EditEffects.format(session.api().planUpdate(policyPath, changes));
+      JsonNode planned = session.api().planUpdate(policyPath, changes);
+      String plan = changeTable + EditEffects.format(planned);
       if (confirmation.dryRun) {
         session.printResult(current.deepCopy().setAll(changes), plan + "\n\nNothing was changed.");
       } else {
         session.printMessage(plan);
         confirmation.require(session, "Change the policy of " + cluster + "?");
-        session.printResult(session.api().update(policyPath, changes), "\nApplied.");
+        session.printResult(
+            confirmation.yes
+                ? session.api().update(policyPath, changes)
+                : session.api().updateAsPlanned(policyPath, changes, planned),
+            "\nApplied.");
       }
       return ExitStatus.OK;
     }

@@ -187,10 +187,7 @@ final class InventoryConsistencyValidator {
   private String unknownRegionMessage(String code) {
     return "there is no region "
         + code
-        + "; create it first, with its coordinates: on the Inventory page, with PUT"
-        + " /api/v1/regions/"
-        + code
-        + ", or under regions in an imported document";
+        + "; create it first, with its coordinates: on the Inventory page, or under regions in an imported document";
   }
 
   private boolean isSubmitted(DeclaredCluster cluster, DeclaredNode node) {

@@ -159,9 +159,7 @@ public final class InventoryEditPlanner {
   }
 
   private static String alreadyExistsMessage(String description) {
-    return "there is "
-        + description
-        + " already; choose another name, or update the existing one with PUT";
+    return "there is " + description + " already; choose another name, or edit the existing one";
   }
 
   private InventoryDraft draftRemoval(DeclaredInventory after) {

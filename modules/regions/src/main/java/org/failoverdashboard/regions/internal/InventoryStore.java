@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
@@ -172,14 +173,15 @@ public class InventoryStore implements MemoryInventory.Source {
   /**
    * Writes a planned edit.
    *
-   * @param surveyed the changes whose servers the plan has checked
-   * @return empty if the edit would now make other such changes
+   * @param asPlanned whether the plan holds for the changes that the edit would now make
+   * @return empty if it does not
    */
-  Optional<InventoryDraft> write(InventoryEdit edit, Actor actor, List<ClusterChange> surveyed) {
+  Optional<InventoryDraft> write(
+      InventoryEdit edit, Actor actor, Predicate<InventoryDraft> asPlanned) {
     acquireEditLock();
     InventoryRows rows = loadRows();
     InventoryDraft draft = createDraft(edit, rows);
-    if (!ClusterChange.dependingOnServers(draft).equals(surveyed)) {
+    if (!asPlanned.test(draft)) {
       return Optional.empty();
     }
     refuseConflicts(draft, rows, actor, true);

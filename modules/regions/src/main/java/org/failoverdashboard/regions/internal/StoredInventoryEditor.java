@@ -8,10 +8,12 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.errors.ExceptionCauses;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -124,16 +126,22 @@ public class StoredInventoryEditor implements InventoryEditor {
     List<ClusterChange> surveyed = ClusterChange.dependingOnServers(draft);
     ServerSurvey survey = surveyor.survey(draft, surveyed, options.check());
     EditAssessment assessment = EditAssessment.of(edit, draft, survey, options.check());
+    EditPlan planned =
+        new EditPlan(collectChanges(edit, draft, sectionChanges), assessment.effects());
     if (options.dryRun()) {
-      return Optional.of(
-          new EditPlan(collectChanges(edit, draft, sectionChanges), assessment.effects()));
+      return Optional.of(planned);
     }
+    PreviewDigest.require(options.shown(), planned.digest(), "The plan");
+    Predicate<InventoryDraft> asPlanned =
+        current ->
+            ClusterChange.dependingOnServers(current).equals(surveyed)
+                && (options.shown() == null || current.changes().equals(draft.changes()));
     if (edit instanceof Pause pause) {
       notifyListeners(pause);
     }
     Supplier<List<Effect>> cleanup = cleaner.prepare(assessment.cleanups());
     Optional<InventoryDraft> written =
-        limiter.run(() -> withDatabase(() -> store.write(edit, actor, surveyed)));
+        limiter.run(() -> withDatabase(() -> store.write(edit, actor, asPlanned)));
     if (written.isEmpty()) {
       return Optional.empty();
     }

@@ -3,6 +3,7 @@ package org.failoverdashboard.regions.api.edits;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Locale;
+import org.failoverdashboard.common.PreviewDigest;
 
 /**
  * What an inventory edit does, or would do.
@@ -19,6 +20,16 @@ public record EditPlan(List<InventoryChange> changes, List<Effect> effects) {
   /** Returns what a deletion leaves on the servers. */
   public List<Effect> leftovers() {
     return effects.stream().filter(it -> it.kind() == EffectKind.LEFTOVER).toList();
+  }
+
+  /** Returns the changes without the unchanged objects. */
+  public List<InventoryChange> differences() {
+    return changes.stream().filter(it -> it.action() != InventoryChange.Action.UNCHANGED).toList();
+  }
+
+  /** Returns the digest that binds an edit to this plan. */
+  public String digest() {
+    return PreviewDigest.of(List.of(differences(), effects));
   }
 
   /** One consequence of an edit for a cluster. */

@@ -3,11 +3,13 @@ package org.failoverdashboard.regions.api.edits;
 import java.util.List;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.PreviewOutdatedException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and changes the inventory in the control database. Every method throws {@link
@@ -17,8 +19,13 @@ public interface InventoryEditor {
   /**
    * @param dryRun only reports what would change
    * @param check how the servers of new nodes are checked
+   * @param shown the digest of the plan that the user saw; null accepts any plan
    */
-  record Options(boolean dryRun, ServerCheck check) {
+  record Options(boolean dryRun, ServerCheck check, @Nullable String shown) {
+    public Options(boolean dryRun, ServerCheck check) {
+      this(dryRun, check, null);
+    }
+
     /** Saves an edit that adds no node. */
     public static final Options WRITE = new Options(false, ServerCheck.NONE);
   }
@@ -38,6 +45,7 @@ public interface InventoryEditor {
    * @throws NotInInventoryException if the object does not exist
    * @throws InventoryConflictException if the edit conflicts with the inventory or an operation, or
    *     would harm a working cluster
+   * @throws PreviewOutdatedException if the plan is not the one that the user saw
    * @throws StaleVersionException if the object was modified concurrently
    */
   EditPlan edit(InventoryEdit edit, Options options, Actor actor);
