@@ -123,12 +123,11 @@ public final class OwnershipChecks {
                           Hit.clusterWide(
                               ownershipMarker.installation()
                                   + ", instance "
-                                  + ownershipMarker.instance(),
-                              context.cluster().name())))
+                                  + ownershipMarker.instance())))
               .texts(
                   "the servers carry the ownership marker of another installation",
                   "This cluster is monitored only, because another installation of Failover Dashboard manages it: {name}.",
-                  "No action is needed if this is a test installation. If a recovery replaced this group, stop its members. To manage the cluster from here, use POST /api/v1/clusters/{value}/take-over. The other installation then only monitors it.")
+                  "No action is needed if this is a test installation. If a recovery replaced this group, stop its members. To manage the cluster from here, use Take over on its page. The other installation then only monitors it.")
               .fixedBy(Fix.TAKE_OVER),
           check("taken-over", FORBIDS_BOTH)
               .given(context -> context.ownership().title().fresh())

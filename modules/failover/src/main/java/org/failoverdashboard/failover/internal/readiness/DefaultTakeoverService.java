@@ -37,8 +37,8 @@ public record DefaultTakeoverService(
     if (takeoverNumber.isEmpty()) {
       throw new InventoryConflictException(
           "",
-          "Cluster %s is not managed by another installation, so there is nothing to take over. See GET /api/v1/clusters/%s/readiness for other blockers."
-              .formatted(cluster.name(), cluster.name()));
+          "Cluster %s is not managed by another installation, so there is nothing to take over. Its readiness lists other blockers."
+              .formatted(cluster.name()));
     }
     DomainEvent event =
         emitter.event(
