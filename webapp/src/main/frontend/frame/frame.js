@@ -14,6 +14,7 @@ import { simulations, startSimulations } from "../parts/simulations.js";
 import { startStormBrake } from "../parts/storm-brake.js";
 import { heardOfRegions, switchedOff } from "../parts/switched-off.js";
 import { startDisplay } from "./display.js";
+import { startForms } from "./forms.js";
 import { startKeys } from "./keys.js";
 import { PastLink, pastNotice, pastStatus, startPast } from "./past.js";
 import { startSearch } from "./search.js";
@@ -60,6 +61,7 @@ export function start(options = {}) {
   startStormBrake();
   startPast(past);
   startDisplay();
+  startForms();
   startTimes();
   warn();
   // The navigation scrolls horizontally in narrow windows.

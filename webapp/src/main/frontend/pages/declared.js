@@ -3,13 +3,11 @@
 import { start } from "../frame/frame.js";
 import { h, place, show } from "../lib/dom.js";
 import { ask, subject } from "../lib/links.js";
-import { revealErrors } from "../parts/form-errors.js";
 import { profileComparison } from "../parts/profiles.js";
 import { listed } from "../parts/readiness.js";
 import { WhatIf } from "../parts/what-if.js";
 
 start();
-revealErrors();
 if (place("readiness")) new WhatIf(`/clusters/${encodeURIComponent(subject())}/readiness`, place("readiness"), listed);
 if (place("profiles")) {
   ask(`/clusters/${encodeURIComponent(subject())}/profile-comparison`).then(

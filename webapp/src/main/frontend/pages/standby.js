@@ -4,7 +4,6 @@ import { start } from "../frame/frame.js";
 import { place } from "../lib/dom.js";
 import { ask } from "../lib/links.js";
 import { standbyCommand } from "../lib/setup-command.js";
-import { revealErrors } from "../parts/form-errors.js";
 // Handles the Copy buttons.
 import "../parts/readiness.js";
 
@@ -14,12 +13,7 @@ if (command) {
   showCommand();
   showVersion();
   place("form").addEventListener("input", showCommand);
-  // Enter in the host field must not press the hidden button of the manual steps.
-  place("form").addEventListener("keydown", (event) => {
-    if (event.key === "Enter" && event.target.matches("input") && !place("manual").open) event.preventDefault();
-  });
   if (place("form").querySelector(".ui-message-error, .ui-messages-error")) place("manual").open = true;
-  revealErrors();
 }
 
 function showCommand() {

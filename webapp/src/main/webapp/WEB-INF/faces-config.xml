@@ -5,6 +5,7 @@
               version="4.1">
   <application>
     <action-listener>org.failoverdashboard.web.access.FormActionAuthorizer</action-listener>
+    <message-bundle>org.failoverdashboard.web.page.messages</message-bundle>
     <view-handler>org.failoverdashboard.web.page.ActionUrls</view-handler>
   </application>
 </faces-config>

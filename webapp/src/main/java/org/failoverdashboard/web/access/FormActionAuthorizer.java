@@ -36,6 +36,7 @@ public class FormActionAuthorizer implements ActionListener {
   public void processAction(ActionEvent event) {
     String actionName = actionName(event);
     if (actionName.equals(SIGN_IN_ACTION) || isAllowed(actionName)) {
+      FacesContext.getCurrentInstance().getAttributes().put(FormActionAuthorizer.class, true);
       wrappedListener.processAction(event);
       return;
     }
@@ -45,7 +46,7 @@ public class FormActionAuthorizer implements ActionListener {
       CDI.current()
           .select(ProblemWriter.class)
           .get()
-          .write(
+          .writeNegotiated(
               AccessDeniedResponses.forbidden(
                   CDI.current()
                       .select(PermissionHolders.class)
@@ -57,6 +58,11 @@ public class FormActionAuthorizer implements ActionListener {
       throw new UncheckedIOException(failure);
     }
     faces.responseComplete();
+  }
+
+  /** Returns whether this request ran an action. */
+  public static boolean hasRun(FacesContext faces) {
+    return faces.getAttributes().containsKey(FormActionAuthorizer.class);
   }
 
   private static boolean isAllowed(String action) {

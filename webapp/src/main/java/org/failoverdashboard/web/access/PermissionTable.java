@@ -50,7 +50,6 @@ public final class PermissionTable {
           "inventoryClusterPage.delete",
           "inventoryClusterPage.loseNothing",
           "inventoryClusterPage.waitNoMore",
-          "inventoryClusterPage.togglePause",
           "nodePage.ask",
           "nodePage.delete");
 
@@ -323,7 +322,6 @@ public final class PermissionTable {
         ACTION,
         OPERATE_ROLES,
         "simulatePage.start",
-        "inventoryClusterPage.togglePause",
         "nodePage.ask",
         "reportPage.addNote",
         "reportPage.addFollowUp",
@@ -355,9 +353,9 @@ public final class PermissionTable {
         "userPage.signOut",
         "alertsPage.save",
         "alertsPage.test",
-        "alertsPage.preview",
-        "alertsPage.addRoute",
-        "alertsPage.deleteRoute",
+        "routesPage.preview",
+        "routesPage.add",
+        "routesPage.delete",
         "alertsPage.delete",
         "keysPage.create",
         "keysPage.rotate",

@@ -14,6 +14,7 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.alerting.api.AlertRoute;
@@ -24,6 +25,7 @@ import org.failoverdashboard.alerting.api.ChannelService.AlertRecipient;
 import org.failoverdashboard.alerting.api.ChannelService.ChannelTestResult;
 import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.SilenceForm;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +48,7 @@ public class ChannelsResource {
   }
 
   /** All routes, and the names in them that match nothing. */
-  public record RouteList(List<AlertRoute> items, List<String> warnings) {
+  public record RouteList(List<AlertRoute> items, List<String> warnings, String previewDigest) {
     public RouteList {
       items = List.copyOf(items);
       warnings = List.copyOf(warnings);
@@ -82,6 +84,7 @@ public class ChannelsResource {
   @Path("channels/{name}")
   @Operation(summary = "Delete a notification channel")
   @APIResponse(responseCode = "204", description = "Deleted")
+  @APIResponse(responseCode = "409", ref = "Problem")
   public void delete(@PathParam("name") String name) {
     channelService.delete(name, caller.actor());
   }
@@ -112,12 +115,15 @@ public class ChannelsResource {
           "The first matching route applies. If it sets go_on, later routes are also"
               + " evaluated. An alert that matches no route goes to all channels.")
   @APIResponse(responseCode = "200", description = "All routes in evaluation order")
-  public RouteList route(@Nullable List<@Nullable AlertRoute> routes) {
-    return withWarnings(channelService.replaceRoutes(routes, caller.actor()));
+  public RouteList route(
+      @Parameter(description = PreviewDigest.DESCRIPTION) @QueryParam(PreviewDigest.NAME)
+          @Nullable String shown,
+      @Nullable List<@Nullable AlertRoute> routes) {
+    return withWarnings(channelService.replaceRoutes(routes, shown, caller.actor()));
   }
 
   private RouteList withWarnings(List<AlertRoute> routes) {
-    return new RouteList(routes, channelService.routeWarnings(routes));
+    return new RouteList(routes, channelService.routeWarnings(routes), PreviewDigest.of(routes));
   }
 
   @GET

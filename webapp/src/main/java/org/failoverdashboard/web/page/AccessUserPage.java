@@ -2,9 +2,11 @@ package org.failoverdashboard.web.page;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Objects;
 import org.failoverdashboard.access.api.User;
 import org.failoverdashboard.access.api.UserForm;
@@ -21,6 +23,7 @@ public class AccessUserPage {
   @Inject private UserService userService;
   @Inject private Caller caller;
   @Inject private SubmittedForm form;
+  @Inject private FormActions actions;
   @Inject private PermissionHolders holders;
   private String username = "";
   private boolean configured;
@@ -35,10 +38,8 @@ public class AccessUserPage {
   private void showUser(User user) {
     configured = user.configured();
     provider = Objects.requireNonNullElse(user.provider(), "");
-    if (!FacesContext.getCurrentInstance().isPostback()) {
-      form.getValues().put("grants", String.join(", ", user.grants()));
-      form.getValues().put("disabled", user.disabled());
-    }
+    form.fill(
+        Map.of("grants", user.grants(), "disabled", user.disabled(), "version", user.version()));
   }
 
   /** Returns the username, or an empty string for a new user. */
@@ -57,17 +58,15 @@ public class AccessUserPage {
   }
 
   public void save() {
-    if (!form.validateGrants(holders)) {
-      return;
-    }
-    form.submit(this::saveUser, LIST_PATH);
+    actions.change(this::saveUser, "The user was saved.", LIST_PATH);
   }
 
   private void saveUser() {
+    form.validateGrants(holders);
     if (username.isEmpty()) {
       userService.create(read("name", "password", "grants"), caller.actor());
     } else {
-      userService.update(username, readChanges(), UserService.ANY_VERSION, caller.actor());
+      userService.update(username, readChanges(), form.version(), caller.actor());
     }
   }
 
@@ -76,14 +75,22 @@ public class AccessUserPage {
   }
 
   public void signOut() {
-    form.submit(() -> userService.signOutEverywhere(username, caller.actor()), LIST_PATH);
+    actions.change(
+        () -> userService.signOutEverywhere(username, caller.actor()),
+        username + " was signed out everywhere.",
+        LIST_PATH
+            + "/users/"
+            + URLEncoder.encode(username, StandardCharsets.UTF_8).replace("+", "%20"));
   }
 
   public void delete() {
-    if (form.confirmsDeletion(username)) {
-      form.submit(
-          () -> userService.delete(username, UserService.ANY_VERSION, caller.actor()), LIST_PATH);
-    }
+    actions.change(
+        () -> {
+          form.requireTypedName(username);
+          userService.delete(username, form.version(), caller.actor());
+        },
+        "The user " + username + " was deleted.",
+        LIST_PATH);
   }
 
   private UserForm read(String... fields) {

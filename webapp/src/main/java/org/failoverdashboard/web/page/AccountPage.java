@@ -1,11 +1,10 @@
 package org.failoverdashboard.web.page;
 
 import jakarta.enterprise.context.RequestScoped;
+import jakarta.faces.model.SelectItem;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.OwnSession;
@@ -30,6 +29,7 @@ public class AccountPage {
   @Inject private Caller caller;
   @Inject private PasswordChangeService password;
   @Inject private SubmittedForm form;
+  @Inject private FormActions actions;
   @Inject private OwnSessionService own;
   @Inject private DisplayFormat displayFormat;
   private @Nullable List<OwnSession> sessions;
@@ -55,8 +55,9 @@ public class AccountPage {
       form.addError("again", "does not match the new password");
       return;
     }
-    form.submit(
+    actions.change(
         () -> password.change(untrimmedField("old_password"), untrimmedField("password")),
+        "",
         SIGN_IN_URL + SessionEndReason.PASSWORD_CHANGED.query());
   }
 
@@ -79,14 +80,12 @@ public class AccountPage {
     }
   }
 
-  /** Returns session ids by display label. */
-  public Map<String, String> getChoices() {
-    Map<String, String> sessionChoices = new LinkedHashMap<>();
-    sessionChoices.put("Choose a session", "");
-    for (OwnSession session : getSessions()) {
-      sessionChoices.put(sessionChoices.size() + ". " + label(session), session.id().toString());
-    }
-    return sessionChoices;
+  public List<SelectItem> getOptions() {
+    return choices().options();
+  }
+
+  private Choices<OwnSession> choices() {
+    return new Choices<>("Choose a session", getSessions(), this::label, it -> List.of(it.id()));
   }
 
   private String label(OwnSession session) {
@@ -99,18 +98,16 @@ public class AccountPage {
   }
 
   public void endSession() {
-    getSessions().stream()
-        .map(OwnSession::id)
-        .filter(id -> id.toString().equals(form.text("session")))
-        .findFirst()
-        .ifPresentOrElse(
-            id -> form.submit(() -> own.end(caller.requireUser(), id), PAGE_PATH),
-            () -> form.addError("session", "choose one"));
+    actions.change(
+        () -> own.end(caller.requireUser(), choices().selected(form, "session").id()),
+        "The session was revoked.",
+        PAGE_PATH);
   }
 
   public void signOutEverywhere() {
-    form.submit(
+    actions.change(
         () -> userService.signOutEverywhere(caller.username(), caller.actor()),
+        "",
         SIGN_IN_URL + SessionEndReason.EVERYWHERE.query());
   }
 

@@ -26,6 +26,7 @@ public class IncidentReportPage {
   @Inject private IncidentNoteService notes;
   @Inject private Caller caller;
   @Inject private SubmittedForm form;
+  @Inject private FormActions actions;
   private String incidentId = "";
   private String unavailableMessage = "";
   private @Nullable IncidentReport report;
@@ -74,25 +75,33 @@ public class IncidentReportPage {
   }
 
   public void addNote() {
-    applyAndRedirect(() -> notes.addNote(incidentId(), form.text("text"), caller.actor()));
+    applyAndRedirect(
+        "The note was added.",
+        () -> notes.addNote(incidentId(), form.text("text"), caller.actor()));
   }
 
   public void addFollowUp() {
-    applyAndRedirect(() ->
-        notes.addFollowUp(
-            incidentId(), form.read(FollowUpForm.class, "what", "owner", "due"), caller.actor()));
+    applyAndRedirect(
+        "The follow-up was added.",
+        () ->
+            notes.addFollowUp(
+                incidentId(),
+                form.read(FollowUpForm.class, "what", "owner", "due"),
+                caller.actor()));
   }
 
   public void finish() {
-    applyAndRedirect(() ->
-        notes.completeFollowUp(
-            incidentId(),
-            PathIds.uuid("follow_up", "a follow-up's", String.valueOf(form.text("follow_up"))),
-            form.text("how"),
-            caller.actor()));
+    applyAndRedirect(
+        "The follow-up is done.",
+        () ->
+            notes.completeFollowUp(
+                incidentId(),
+                PathIds.uuid("follow_up", "a follow-up's", String.valueOf(form.text("follow_up"))),
+                form.text("how"),
+                caller.actor()));
   }
 
-  private void applyAndRedirect(Runnable edit) {
-    form.submit(edit, "/incidents/" + incidentId + "/report#notes");
+  private void applyAndRedirect(String result, Runnable edit) {
+    actions.change(edit, result, "/incidents/" + incidentId + "/report#notes");
   }
 }

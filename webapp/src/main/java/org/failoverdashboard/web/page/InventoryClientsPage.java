@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.util.ArrayList;
@@ -72,10 +71,8 @@ public class InventoryClientsPage {
           poolers = requireNonNullElse(stored.form().poolers(), List.of());
           dns = stored.form().dns();
           clients = stored.form().clients();
-          if (!FacesContext.getCurrentInstance().isPostback()) {
-            form.fill(Map.of("version", stored.version()));
-            fillForm();
-          }
+          form.fill(Map.of("version", stored.version()));
+          fillForm();
         });
   }
 
@@ -86,13 +83,13 @@ public class InventoryClientsPage {
       selectedPooler().ifPresent(form::fill);
     } else if (dns != null) {
       Map<String, String> addresses = requireNonNullElse(dns.addresses(), Map.of());
-      form.fill(dns);
-      form.getValues()
-          .put(
+      form.fill(
+          Map.of(
               "addresses",
               addresses.entrySet().stream()
                   .map(it -> it.getKey() + " = " + it.getValue())
-                  .collect(Collectors.joining("\n")));
+                  .collect(Collectors.joining("\n"))));
+      form.fill(dns);
     }
   }
 
@@ -152,7 +149,6 @@ public class InventoryClientsPage {
                 "password",
                 "password_reference",
                 "password_stored")));
-    form.askForSecretAgain("password");
   }
 
   public void savePooler() {
@@ -167,13 +163,15 @@ public class InventoryClientsPage {
               () -> updatedPoolers.add(pooler));
       return replace(updatedPoolers, null, null);
     });
-    form.askForSecretAgain("password");
   }
 
   public void removePooler() {
     List<PoolerForm> remainingPoolers = new ArrayList<>(poolers);
     selectedPooler().ifPresent(remainingPoolers::remove);
-    saveEdit(() -> replace(remainingPoolers, null, null));
+    saveEdit(() -> {
+      form.requireConfirmation();
+      return replace(remainingPoolers, null, null);
+    });
   }
 
   public void saveDns() {
@@ -186,16 +184,19 @@ public class InventoryClientsPage {
                 Map.of("addresses", text -> SubmittedForm.parsePairs("addresses", text)),
                 DNS_FIELDS),
             null));
-    form.askForSecretAgain("secret");
   }
 
   public void removeDns() {
-    // A form without any field removes the names.
-    saveEdit(() -> replace(null, form.read(DnsForm.class), null));
+    saveEdit(() -> {
+      form.requireConfirmation();
+      // A form without any field removes the names.
+      return replace(null, form.read(DnsForm.class), null);
+    });
   }
 
   private void saveEdit(Supplier<InventoryEdit> edit) {
-    inventory.save(edit, "/inventory/clusters/" + name + "/clients");
+    inventory.save(
+        edit, "The client routing was saved.", "/inventory/clusters/" + name + "/clients");
   }
 
   /** A null part stays unchanged. */

@@ -4,14 +4,14 @@ import static java.util.Objects.requireNonNullElse;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.faces.application.FacesMessage;
-import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
@@ -31,9 +31,17 @@ public class InventoryClusterPage {
   private static final String[] POLICY_FIELDS =
       Arrays.stream(PolicyField.values()).map(PolicyField::key).toArray(String[]::new);
 
+  /** An edit keeps these if they are omitted, so emptying one would only look saved. */
+  private static final List<PolicyField> REQUIRED_FIELDS =
+      List.of(
+          PolicyField.OBSERVERS_REQUIRED,
+          PolicyField.SLOT_LIMIT_BYTES,
+          PolicyField.WAL_RETENTION_BYTES);
+
   @Inject private LiveClusterViews views;
   @Inject private InventoryPage inventory;
   @Inject private SubmittedForm form;
+  @Inject private FormActions actions;
   @Inject private SynchronousReplicationResource synchronousReplication;
   private String clusterName = "";
   private List<NodeForm> nodes = List.of();
@@ -55,17 +63,15 @@ public class InventoryClusterPage {
         requireNonNullElse(cluster.policy(), PolicyForm.EMPTY)
             .or(Policy.DEFAULT)
             .managesSynchronousStandbys();
-    if (!FacesContext.getCurrentInstance().isPostback()) {
-      fillForm(versionedForm);
-    }
+    fillForm(versionedForm);
   }
 
   private void fillForm(VersionedForm<ClusterForm> versionedForm) {
     ClusterForm cluster = versionedForm.form();
     PolicyForm policy =
         withoutProfileDelays(requireNonNullElse(cluster.policy(), PolicyForm.EMPTY));
-    form.fill(policy);
     form.fill(PolicyUnits.format(policy));
+    form.fill(policy);
     form.fill(
         Map.of(
             "tags",
@@ -75,9 +81,7 @@ public class InventoryClusterPage {
             "cloudnativepg",
             requireNonNullElse(cluster.cloudnativepg(), ""),
             "version",
-            versionedForm.version(),
-            "paused",
-            paused));
+            versionedForm.version()));
   }
 
   /** Shows only overridden delays, so that the others follow a change of profile. */
@@ -123,19 +127,24 @@ public class InventoryClusterPage {
     return nodes;
   }
 
-  /** Uses the state at render time, so that the button does what its label says. */
-  public boolean isShownPaused() {
-    return Boolean.parseBoolean(form.text("paused"));
+  public boolean isPaused() {
+    return paused;
   }
 
   /** Saves the policy, tags and failover manager. Fails if the cluster was changed meanwhile. */
   public void save() {
     inventory.save(
         () -> new InventoryEdit.ReplaceCluster(clusterName, form.version(), readClusterForm()),
-        pagePath() + "?saved=true");
+        "The settings were saved.",
+        pagePath());
   }
 
   private ClusterForm readClusterForm() {
+    InvalidInputException.throwIfAny(
+        REQUIRED_FIELDS.stream()
+            .filter(field -> form.text(field.key()) == null)
+            .map(field -> new Violation(field.key(), "is required"))
+            .toList());
     return new ClusterForm(
         clusterName,
         form.read(PolicyForm.class, PolicyUnits.parsers(), POLICY_FIELDS),
@@ -153,34 +162,29 @@ public class InventoryClusterPage {
     return form.read(ClusterForm.class, "tags").tags();
   }
 
-  public void togglePause() {
-    inventory.save(
-        () -> new InventoryEdit.Pause(clusterName, !isShownPaused(), form.text("reason")),
-        pagePath());
-  }
-
-  /** Enables synchronous replication and reloads the page. */
   public void loseNothing() {
-    form.submit(this::enableSynchronousReplication, pagePath());
+    actions.change(
+        this::enableSynchronousReplication, "Synchronous replication was turned on.", pagePath());
   }
 
   /** Restores the previous replication settings and lists the changes. */
   public void waitNoMore() {
-    form.tryEdit(() -> {
-      List<String> changes = synchronousReplication.withdraw(clusterName).changes();
-      String message =
-          changes.isEmpty() ? "There were no settings to restore." : String.join(" ", changes);
-      FacesContext.getCurrentInstance().addMessage(null, new FacesMessage(message));
-      inventory
-          .cluster(clusterName)
-          .ifPresent(restored -> {
-            showCluster(restored);
-            fillForm(restored);
-          });
-    });
+    actions.change(
+        () -> {
+          form.requireUnchanged(clusterName);
+          form.requireConfirmation();
+          List<String> changes = synchronousReplication.withdraw(clusterName).changes();
+          String text =
+              changes.isEmpty()
+                  ? "There were no settings to restore."
+                  : "The previous settings were restored.";
+          return new FormResult(text, false, changes, null);
+        },
+        pagePath());
   }
 
   private void enableSynchronousReplication() {
+    form.requireUnchanged(clusterName);
     try {
       String action = form.text("without_standby");
       synchronousReplication.introduce(
@@ -194,9 +198,7 @@ public class InventoryClusterPage {
 
   public void delete() {
     inventory.delete(
-        clusterName,
-        () -> new InventoryEdit.DeleteCluster(clusterName, form.version()),
-        "/inventory");
+        clusterName, new InventoryEdit.DeleteCluster(clusterName, form.version()), "/inventory");
   }
 
   /** Declares a cluster with one node, its primary; standbys are added afterwards. */
@@ -215,6 +217,7 @@ public class InventoryClusterPage {
                     readTags(),
                     List.of(form.read(NodeForm.class, InventoryNodePage.FIELDS)))),
         InventoryPage.serverCheck(responseRequired),
+        "The cluster was added.",
         requestedName == null ? "/inventory" : "/inventory/clusters/" + requestedName);
   }
 

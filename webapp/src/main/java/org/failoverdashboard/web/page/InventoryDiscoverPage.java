@@ -4,16 +4,18 @@ import static java.util.Objects.requireNonNullElse;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
@@ -52,14 +54,13 @@ public class InventoryDiscoverPage {
   @Inject private InventoryPage inventory;
   @Inject private SecretCipher secretCipher;
   @Inject private SubmittedForm form;
+  @Inject private FormActions actions;
   private ClusterDiscovery.@Nullable DiscoveredCluster discovered;
   private @Nullable NodeSetupScript nodeSetupScript;
 
   @PostConstruct
   void init() {
-    if (!FacesContext.getCurrentInstance().isPostback()) {
-      form.getValues().put("user", DEFAULT_USER);
-    }
+    form.fill(Map.of("user", DEFAULT_USER));
   }
 
   public void find() {
@@ -67,20 +68,35 @@ public class InventoryDiscoverPage {
   }
 
   private void runDiscovery(boolean dryRun) {
-    form.tryEdit(() -> {
-      decryptPassword();
-      discovered = discovery.discover(readDiscoveryForm(dryRun));
+    discovered = actions.query(() -> discovery.discover(readDiscoveryForm(dryRun))).orElse(null);
+    if (discovered != null) {
       encryptPassword();
-    });
+      form.getValues().remove(PASSWORD_FIELD);
+      form.getValues().put(PreviewDigest.NAME, digest());
+    }
+  }
+
+  private String digest() {
+    return PreviewDigest.of(
+        getNodes().stream()
+            .map(it ->
+                Arrays.asList(getName(), it.name(), it.role(), it.region(), it.host(), it.port()))
+            .toList());
   }
 
   /** Adds the cluster with automatic failover off, so that the user reviews readiness first. */
   public void create() {
+    String shown = form.text(PreviewDigest.NAME);
     runDiscovery(false);
     if (discovered == null) {
       return;
     }
-    if (!discovered.complete() && !Boolean.TRUE.equals(form.getValues().get(INCOMPLETE_FIELD))) {
+    if (shown != null && !shown.equals(digest())) {
+      form.addError(
+          "",
+          "The nodes differ from those that were shown. Nothing was added. Review them, and start monitoring again.");
+    } else if (!discovered.complete()
+        && !Boolean.TRUE.equals(form.getValues().get(INCOMPLETE_FIELD))) {
       form.addError(
           INCOMPLETE_FIELD,
           "Some nodes were not found. Fix the problems above, or select this option.");
@@ -97,6 +113,7 @@ public class InventoryDiscoverPage {
                       null,
                       cluster.nodes())),
           ServerCheck.REQUIRED,
+          "The cluster was added.",
           "/inventory/clusters/" + cluster.name());
     }
   }
@@ -110,18 +127,13 @@ public class InventoryDiscoverPage {
     }
   }
 
-  private void decryptPassword() {
+  private @Nullable String decryptPassword() {
     String ciphertext = form.text(ENCRYPTED_PASSWORD_FIELD);
-    if (ciphertext == null
-        || form.text(PASSWORD_FIELD) != null
-        || form.text("password_reference") != null) {
-      return;
+    if (ciphertext == null || form.text("password_reference") != null) {
+      return null;
     }
     try {
-      form.getValues()
-          .put(
-              PASSWORD_FIELD,
-              secretCipher.decrypt(encryptionContext(), Base64.getDecoder().decode(ciphertext)));
+      return secretCipher.decrypt(encryptionContext(), Base64.getDecoder().decode(ciphertext));
     } catch (MissingSecretException | IllegalArgumentException contextMismatch) {
       throw new InvalidInputException(
           PASSWORD_FIELD, "must be entered again because the connection details changed");
@@ -185,7 +197,7 @@ public class InventoryDiscoverPage {
         submittedForm.port(),
         submittedForm.database(),
         submittedForm.user(),
-        submittedForm.password(),
+        submittedForm.password() == null ? decryptPassword() : submittedForm.password(),
         submittedForm.passwordReference(),
         submittedForm.region(),
         form.parsePairs("regions"),

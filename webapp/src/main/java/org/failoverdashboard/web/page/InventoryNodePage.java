@@ -2,10 +2,10 @@ package org.failoverdashboard.web.page;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.util.List;
+import java.util.Map;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.NodeForm;
@@ -37,6 +37,7 @@ public class InventoryNodePage {
 
   @Inject private InventoryPage inventory;
   @Inject private SubmittedForm form;
+  @Inject private FormActions actions;
   @Inject private NodePrivilegeService privilegeService;
   private List<NodePrivilege> privileges = List.of();
   private String cluster = "";
@@ -46,12 +47,8 @@ public class InventoryNodePage {
   void init() {
     cluster = InventoryPage.requestAttribute("subject");
     node = InventoryPage.requestAttribute("node");
-    if (FacesContext.getCurrentInstance().isPostback()) {
-      return;
-    }
-    form.getValues().put("check", true);
     if (node.isEmpty()) {
-      form.getValues().put("role", "standby");
+      form.fill(Map.of("check", true, "role", "standby"));
       return;
     }
     inventory.cluster(cluster).ifPresent(this::fillForm);
@@ -61,7 +58,7 @@ public class InventoryNodePage {
     List<NodeForm> nodes =
         versionedForm.form().nodes() == null ? List.of() : versionedForm.form().nodes();
     nodes.stream().filter(candidate -> node.equals(candidate.name())).forEach(form::fill);
-    form.getValues().put("version", versionedForm.version());
+    form.fill(Map.of("check", true, "version", versionedForm.version()));
   }
 
   public String getCluster() {
@@ -84,21 +81,18 @@ public class InventoryNodePage {
                 ? new InventoryEdit.CreateNode(cluster, readForm())
                 : new InventoryEdit.ReplaceNode(cluster, node, form.version(), readForm()),
         InventoryPage.serverCheck(Boolean.TRUE.equals(form.getValues().get("check"))),
+        "The node was saved.",
         clusterPagePath());
-    form.askForSecretAgain("password");
-    if (inventory.getPlan() != null && form.text("password") != null) {
-      form.addError("password", "is not kept after a preview; enter it again");
-    }
   }
 
   public void delete() {
     inventory.delete(
-        node, () -> new InventoryEdit.DeleteNode(cluster, node, form.version()), clusterPagePath());
+        node, new InventoryEdit.DeleteNode(cluster, node, form.version()), clusterPagePath());
   }
 
   /** Checks the PostgreSQL privileges of the saved user on the node. */
   public void ask() {
-    form.tryEdit(() -> privileges = privilegeService.of(cluster, node));
+    privileges = actions.query(() -> privilegeService.of(cluster, node)).orElse(List.of());
   }
 
   /** Returns the privileges; empty until they are checked. */

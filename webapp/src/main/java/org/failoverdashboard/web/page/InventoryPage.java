@@ -6,8 +6,9 @@ import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.EditPlan;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
@@ -24,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 @Named
 @RequestScoped
 public class InventoryPage {
-  private static final String PLAN_SHOWN = "plan_shown";
 
   @Inject private InventoryEditor editor;
   @Inject private InventoryRequestHandler requestHandler;
   @Inject private SubmittedForm form;
+  @Inject private FormActions actions;
   private @Nullable EditPlan plan;
   private boolean deletionPlanned;
 
@@ -53,48 +54,65 @@ public class InventoryPage {
   }
 
   /** Like the other form, for an edit that adds no node. */
-  void save(Supplier<InventoryEdit> edit, String next) {
-    save(edit, ServerCheck.NONE, next);
+  void save(Supplier<InventoryEdit> edit, String result, String next) {
+    save(edit, ServerCheck.NONE, result, next);
   }
 
   /**
    * Applies an edit and redirects, or stays on the page and shows the errors. After a preview
    * button, shows the plan instead.
    */
-  void save(Supplier<InventoryEdit> edit, ServerCheck check, String next) {
+  void save(Supplier<InventoryEdit> edit, ServerCheck check, String result, String next) {
     if (isPressed("preview")) {
-      plan = dryRun(edit, check);
+      plan =
+          actions
+              .query(() -> requestHandler.apply(edit.get(), new Options(true, check)))
+              .orElse(null);
+      if (plan != null) {
+        form.askForSecretsAgain();
+      }
     } else {
-      form.submit(() -> requestHandler.apply(edit.get(), new Options(false, check)), next);
+      actions.change(
+          () -> result(result, requestHandler.apply(edit.get(), new Options(false, check))), next);
     }
   }
 
   /** Deletes a node or cluster. If something would stay on a server, the user sees that first. */
-  void delete(String name, Supplier<InventoryEdit> edit, String next) {
+  void delete(String name, InventoryEdit edit, String next) {
     boolean preview = isPressed("preview-delete");
-    if (!preview && !form.confirmsDeletion(name)) {
-      return;
-    }
-    if (preview || form.text(PLAN_SHOWN) == null) {
-      EditPlan planned = dryRun(edit, ServerCheck.NONE);
-      if (planned == null) {
-        return;
-      }
-      if (preview || !planned.leftovers().isEmpty()) {
-        plan = planned;
-        deletionPlanned = true;
-        form.getValues().put(PLAN_SHOWN, true);
-        return;
-      }
-    }
-    save(edit, next);
+    actions
+        .query(() -> {
+          if (!preview) {
+            form.requireTypedName(name);
+          }
+          return requestHandler.apply(edit, new Options(true, ServerCheck.NONE));
+        })
+        .ifPresent(planned -> {
+          String shown = form.text(PreviewDigest.NAME);
+          boolean seen =
+              shown == null ? planned.leftovers().isEmpty() : shown.equals(planned.digest());
+          if (seen && !preview) {
+            Options options = new Options(false, ServerCheck.NONE, planned.digest());
+            actions.change(
+                () -> result(name + " was deleted.", requestHandler.apply(edit, options)), next);
+          } else {
+            plan = planned;
+            deletionPlanned = true;
+            form.getValues().put(PreviewDigest.NAME, planned.digest());
+          }
+        });
   }
 
-  /** Returns null, and shows the errors, if the edit would be refused. */
-  private @Nullable EditPlan dryRun(Supplier<InventoryEdit> edit, ServerCheck check) {
-    AtomicReference<@Nullable EditPlan> planned = new AtomicReference<>();
-    form.tryEdit(() -> planned.set(requestHandler.apply(edit.get(), new Options(true, check))));
-    return planned.get();
+  /** Tells the user what an applied edit means for the servers. */
+  static FormResult result(String text, EditPlan applied) {
+    return new FormResult(
+        text,
+        !applied.leftovers().isEmpty(),
+        Stream.concat(applied.leftovers().stream(), applied.effects().stream())
+            .map(effect -> effect.cluster() + ": " + effect.text())
+            .distinct()
+            .toList(),
+        null);
   }
 
   /** Returns the plan to show; null unless this request was a preview. */
@@ -112,10 +130,7 @@ public class InventoryPage {
   }
 
   private static boolean isPressed(String button) {
-    return FacesContext.getCurrentInstance()
-        .getExternalContext()
-        .getRequestParameterMap()
-        .containsKey("form:" + button);
+    return SubmittedForm.pressedButton().getId().equals(button);
   }
 
   /** Returns a request attribute set by {@link ResolvedPage#render}, or an empty string. */

@@ -2,9 +2,9 @@ package org.failoverdashboard.web.page;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
+import java.util.Map;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.RegionForm;
@@ -25,15 +25,13 @@ public class InventoryRegionPage {
   @PostConstruct
   void init() {
     regionCode = InventoryPage.requestAttribute("subject");
-    if (regionCode.isEmpty() || FacesContext.getCurrentInstance().isPostback()) {
-      return;
-    }
+
     editor.regions().stream()
         .filter(versionedForm -> regionCode.equals(versionedForm.form().code()))
         .findFirst()
         .ifPresent(versionedForm -> {
           form.fill(versionedForm.form());
-          form.getValues().put("version", versionedForm.version());
+          form.fill(Map.of("version", versionedForm.version()));
         });
   }
 
@@ -44,20 +42,20 @@ public class InventoryRegionPage {
 
   public void save() {
     if (regionCode.isEmpty()) {
-      inventory.save(() -> new InventoryEdit.CreateRegion(readForm()), "/inventory");
+      inventory.save(
+          () -> new InventoryEdit.CreateRegion(readForm()), "The region was added.", "/inventory");
       return;
     }
     form.getValues().put("code", regionCode);
     inventory.save(
         () -> new InventoryEdit.ReplaceRegion(regionCode, form.version(), readForm()),
+        "The region was saved.",
         "/inventory");
   }
 
   public void delete() {
-    if (form.confirmsDeletion(regionCode)) {
-      inventory.save(
-          () -> new InventoryEdit.DeleteRegion(regionCode, form.version()), "/inventory");
-    }
+    inventory.delete(
+        regionCode, new InventoryEdit.DeleteRegion(regionCode, form.version()), "/inventory");
   }
 
   private RegionForm readForm() {

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.util.List;
@@ -21,6 +20,20 @@ import org.jspecify.annotations.Nullable;
 @Named("standbyPage")
 @RequestScoped
 public class InventoryStandbyPage {
+  /** Only what the form shows: the primary's role, priority and state must not be copied. */
+  private static final String[] FIELDS = {
+    "name",
+    "region",
+    "host",
+    "port",
+    "replication_host",
+    "replication_port",
+    "database",
+    "user",
+    "password",
+    "password_reference"
+  };
+
   @Inject private InventoryPage inventory;
   @Inject private SubmittedForm form;
   private String cluster = "";
@@ -41,11 +54,9 @@ public class InventoryStandbyPage {
             failoverManager = "CloudNativePG";
           }
         });
-    if (!FacesContext.getCurrentInstance().isPostback()) {
-      primary().ifPresent(form::fill);
-      form.fill(
-          Map.of("name", unusedName(), "host", "", "replication_host", "", "replication_port", ""));
-    }
+    form.fill(
+        Map.of("name", unusedName(), "host", "", "replication_host", "", "replication_port", ""));
+    primary().ifPresent(form::fill);
   }
 
   private Optional<NodeForm> primary() {
@@ -85,11 +96,9 @@ public class InventoryStandbyPage {
   /** Skips the connection test, because no server runs on the host before the rebuild. */
   public void add() {
     inventory.save(
-        () ->
-            new InventoryEdit.CreateNode(
-                cluster, form.read(NodeForm.class, InventoryNodePage.FIELDS)),
+        () -> new InventoryEdit.CreateNode(cluster, form.read(NodeForm.class, FIELDS)),
         ServerCheck.NONE,
+        "The node was added.",
         "/inventory/clusters/" + cluster + "/standby?node=" + form.text("name"));
-    form.askForSecretAgain("password");
   }
 }

@@ -113,6 +113,8 @@ public class PageResolver {
     void render(HttpServletRequest request, HttpServletResponse response)
         throws ServletException, IOException {
       request.setAttribute("subject", name);
+      FormResult.take(request, response)
+          .ifPresent(it -> request.setAttribute(FormResult.class.getName(), it));
       if (!missing.isEmpty()) {
         response.setStatus(HttpServletResponse.SC_NOT_FOUND);
         request.setAttribute("missing", missing);

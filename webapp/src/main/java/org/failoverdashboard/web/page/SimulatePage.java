@@ -2,7 +2,6 @@ package org.failoverdashboard.web.page;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.faces.context.FacesContext;
 import jakarta.faces.model.SelectItem;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
@@ -26,18 +25,21 @@ public class SimulatePage {
   @Inject private SimulationTargets targets;
   @Inject private Caller caller;
   @Inject private SubmittedForm form;
+  @Inject private FormActions actions;
   private String errorMessage = "";
 
   @PostConstruct
   void init() {
-    if (FacesContext.getCurrentInstance().isPostback()) {
-      return;
-    }
-    Map<String, Object> formValues = form.getValues();
-    formValues.put("fault", requestParameter("fault").orElse(SimulatedFault.LAG.word()));
-    formValues.put("target", requestParameter("target").orElse(""));
-    formValues.put("lag_ms", "2000");
-    formValues.put("duration_s", "60");
+    form.fill(
+        Map.of(
+            "fault",
+            requestParameter("fault").orElse(SimulatedFault.LAG.word()),
+            "target",
+            requestParameter("target").orElse(""),
+            "lag_ms",
+            "2000",
+            "duration_s",
+            "60"));
     errorMessage =
         Stream.of(unknownFaultMessage(), unknownTargetMessage())
             .flatMap(Optional::stream)
@@ -89,7 +91,10 @@ public class SimulatePage {
   }
 
   public void start() {
-    form.submit(() -> simulationService.start(readForm(), caller.actor()), "/simulate");
+    actions.change(
+        () -> simulationService.start(readForm(), caller.actor()),
+        "The simulation has started.",
+        "/simulate");
   }
 
   private SimulationForm readForm() {

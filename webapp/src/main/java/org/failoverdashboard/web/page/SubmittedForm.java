@@ -6,26 +6,26 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.faces.application.FacesMessage;
 import jakarta.faces.component.UIComponent;
-import jakarta.faces.context.ExternalContext;
+import jakarta.faces.component.UIForm;
+import jakarta.faces.component.UIInput;
+import jakarta.faces.component.html.HtmlInputHidden;
 import jakarta.faces.context.FacesContext;
-import jakarta.inject.Inject;
 import jakarta.inject.Named;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.web.access.PermissionHolders;
 import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.ProblemFactory;
-import org.failoverdashboard.web.rest.DurabilityBarrier;
 import org.jspecify.annotations.Nullable;
 import org.primefaces.context.PrimeFacesContext;
 
@@ -36,14 +36,17 @@ import org.primefaces.context.PrimeFacesContext;
 @Named("form")
 @RequestScoped
 public class SubmittedForm {
-  private static final String ID_PREFIX = "form:";
+  /** Browsers are never sent the values of these fields. */
+  private static final List<String> SECRET_FIELDS = List.of("password", "secret");
+
+  private static final String VERSION = "version";
 
   /** Unlike REST's, takes "5432" for a number: fields hold text. */
   private static final JsonMapper MAPPER =
       JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
 
   /** Fields that hold comma-separated lists. */
-  private static final Set<String> LIST_FIELDS =
+  static final Set<String> LIST_FIELDS =
       Set.of(
           "region_order",
           "grants",
@@ -57,9 +60,11 @@ public class SubmittedForm {
           "kinds",
           "severities");
 
-  @Inject private DurabilityBarrier durabilityBarrier;
   private final Map<String, Object> fieldValues = new HashMap<>();
+  private final Map<String, Object> storedValues = new HashMap<>();
   private final Map<String, String> formFieldsByRestField = new HashMap<>();
+  private final List<String> formErrors = new ArrayList<>();
+  private String rejectedForm = "";
 
   public Map<String, Object> getValues() {
     return fieldValues;
@@ -77,20 +82,50 @@ public class SubmittedForm {
 
   @Nullable String text(String name) {
     Object value = fieldValues.get(name);
-    return value == null || value.toString().isBlank() ? null : value.toString().strip();
+    if (value == null || value.toString().isBlank()) {
+      return null;
+    }
+    // Spaces are significant in a password.
+    return name.equals("password") ? value.toString() : value.toString().strip();
   }
 
-  /** Returns the hidden version field, or -1 if it is missing or invalid. */
+  /** Returns the version that the page showed. An invalid one matches no stored version. */
   long version() {
-    String version = text("version");
-    return version != null && version.matches("\\d{1,18}") ? Long.parseLong(version) : -1;
+    String version = text(VERSION);
+    return version != null && version.matches("\\d{1,18}")
+        ? Long.parseLong(version)
+        : Long.MAX_VALUE;
   }
 
-  /** Puts what is stored into the fields. */
+  /** For a page whose version is a digest: refuses the action if the page showed another one. */
+  void requireUnchanged(String subject) {
+    PreviewDigest.require(
+        String.valueOf(text(VERSION)), String.valueOf(storedValues.get(VERSION)), subject);
+  }
+
+  /**
+   * Puts stored or default values into the fields. Call it for every request: the page's other
+   * forms show these. Submitted values and those of an earlier call take precedence.
+   */
   void fill(Object stored) {
-    MAPPER
-        .convertValue(stored, Map.class)
-        .forEach((name, value) -> fieldValues.put(String.valueOf(name), toDisplayValue(value)));
+    Map<?, ?> values = MAPPER.convertValue(stored, Map.class);
+    values.forEach((key, value) -> {
+      String name = String.valueOf(key);
+      if (!fieldValues.containsKey(name)) {
+        fieldValues.put(name, toDisplayValue(value));
+      }
+      storedValues.putIfAbsent(name, toDisplayValue(value));
+    });
+  }
+
+  /**
+   * Discards the submitted values. The browser then applies the user's edits to the stored ones.
+   */
+  void showStoredValues() {
+    if (storedValues.containsKey(VERSION)) {
+      fieldValues.clear();
+      fieldValues.putAll(storedValues);
+    }
   }
 
   private static @Nullable Object toDisplayValue(@Nullable Object value) {
@@ -100,7 +135,7 @@ public class SubmittedForm {
   }
 
   /**
-   * Converts the named fields to the given type, omitting empty ones.
+   * Converts the named fields to the given type. It omits empty ones, except for an emptied list.
    *
    * @throws InvalidInputException with every field that cannot be read
    */
@@ -120,6 +155,9 @@ public class SubmittedForm {
       Object value = fieldValues.get(name);
       Object fieldValue = value instanceof Boolean ? value : text(name);
       if (fieldValue == null) {
+        if (LIST_FIELDS.contains(name) && storedValues.get(name) != null) {
+          filledValues.put(name, List.of());
+        }
         continue;
       }
       Function<String, Object> parser =
@@ -174,67 +212,66 @@ public class SubmittedForm {
     return pairs;
   }
 
-  /** A rejected form never shows a secret again, so the next attempt would silently omit it. */
-  void askForSecretAgain(String field) {
-    FacesContext faces = FacesContext.getCurrentInstance();
-    if (!faces.getMessageList().isEmpty() && text(field) != null) {
-      addError(field, "was not saved; enter it again");
+  /** A page never shows a secret again, so the next attempt would silently omit it. */
+  void askForSecretsAgain() {
+    for (String field : SECRET_FIELDS) {
+      if (text(field) != null) {
+        addError(field, "was not saved; enter it again");
+      }
     }
   }
 
-  /** Checks that the permissions refer to existing clusters, and reports those that do not. */
-  boolean validateGrants(PermissionHolders holders) {
-    String grants = text("grants");
-    String warning = holders.unknownClusterWarning(grants == null ? List.of() : parseList(grants));
+  /**
+   * Requires that added permissions refer to existing clusters.
+   *
+   * @throws InvalidInputException with those that do not
+   */
+  void validateGrants(PermissionHolders holders) {
+    List<@Nullable String> added = new ArrayList<>(parseList(Objects.toString(text("grants"), "")));
+    added.removeAll(parseList(Objects.toString(storedValues.get("grants"), "")));
+    String warning = holders.unknownClusterWarning(added);
     if (!warning.isEmpty()) {
-      addError("grants", warning);
-    }
-    return warning.isEmpty();
-  }
-
-  /** Checks that the user confirmed a deletion by entering the object's name. */
-  boolean confirmsDeletion(String name) {
-    boolean nameConfirmed = name.equals(text("confirm"));
-    if (!nameConfirmed) {
-      addError("confirm", "must be " + name + " to confirm the deletion");
-    }
-    return nameConfirmed;
-  }
-
-  /** Runs an edit and redirects to the path, or stays on the page and shows the errors. */
-  void submit(Runnable edit, String path) {
-    if (tryEdit(edit)) {
-      ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
-      try {
-        context.redirect(context.getRequestContextPath() + path);
-      } catch (IOException failure) {
-        throw new UncheckedIOException(failure);
-      }
+      throw new InvalidInputException("grants", warning);
     }
   }
 
-  /** Runs an edit and reports errors next to their fields. Returns true on success. */
-  boolean tryEdit(Runnable edit) {
-    try {
-      long lostCountBefore = durabilityBarrier.before();
-      edit.run();
-      if (durabilityBarrier.awaitDurable(lostCountBefore)) {
-        return true;
-      }
-      addError("", ProblemFactory.notRecorded().detail());
-      return false;
-    } catch (RuntimeException failure) {
-      Throwable reason =
-          failure.getCause() instanceof JsonProcessingException malformed ? malformed : failure;
-      Problem problem = ProblemFactory.of(reason).orElseThrow(() -> failure);
-      if (problem.errors().isEmpty()) {
-        addError("", problem.detail());
-      }
-      for (Violation violation : problem.errors()) {
-        addError(violation.field(), violation.reason());
-      }
-      return false;
+  /**
+   * Requires that the user confirmed a deletion by entering the object's name.
+   *
+   * @throws InvalidInputException otherwise
+   */
+  void requireTypedName(String name) {
+    if (!name.equals(text("confirm"))) {
+      throw new InvalidInputException("confirm", "must be " + name + " to confirm");
     }
+  }
+
+  /**
+   * Requires that the user selected the checkbox of {@code confirmation.xhtml}.
+   *
+   * @throws InvalidInputException otherwise
+   */
+  void requireConfirmation() {
+    if (InventoryPage.requestParameter("confirmed").isEmpty()) {
+      throw new InvalidInputException(
+          "", "Nothing was changed. Read the consequences, and select the confirmation.");
+    }
+  }
+
+  /** Returns the errors that belong to no field, if the component is part of the submitted form. */
+  public List<String> errors(UIComponent component) {
+    UIComponent ancestor = component;
+    while (ancestor != null && !(ancestor instanceof UIForm)) {
+      ancestor = ancestor.getParent();
+    }
+    return ancestor != null && ancestor.getId().equals(rejectedForm)
+        ? List.copyOf(formErrors)
+        : List.of();
+  }
+
+  /** Returns the button whose action is running. */
+  static UIComponent pressedButton() {
+    return UIComponent.getCurrentComponent(FacesContext.getCurrentInstance());
   }
 
   /** Converts a REST path such as {@code nodes[0].port} or {@code grants[0]} to a field name. */
@@ -242,13 +279,20 @@ public class SubmittedForm {
     return field.substring(field.lastIndexOf('.') + 1).replaceFirst("\\[\\d+]$", "");
   }
 
-  /** Adds an error next to the field, or above the form if it has no such field. */
+  /** Adds an error next to the field, or above the submitted form if it has no such field. */
   void addError(String field, String message) {
     FacesContext faces = FacesContext.getCurrentInstance();
-    String id = ID_PREFIX + formFieldsByRestField.getOrDefault(field, toFieldName(field));
-    UIComponent component = field.isEmpty() ? null : faces.getViewRoot().findComponent(id);
-    String text = component != null || field.isEmpty() ? message : field + " " + message;
-    faces.addMessage(
-        component == null ? null : id, new FacesMessage(FacesMessage.SEVERITY_ERROR, text, text));
+    UIComponent submitted = pressedButton().getNamingContainer();
+    String name = formFieldsByRestField.getOrDefault(field, toFieldName(field));
+    // The name can come from an imported document, and findComponent reads it as an expression.
+    UIComponent component = name.matches("\\w+") ? submitted.findComponent(name) : null;
+    if (component instanceof UIInput && !(component instanceof HtmlInputHidden)) {
+      faces.addMessage(
+          component.getClientId(faces),
+          new FacesMessage(FacesMessage.SEVERITY_ERROR, message, message));
+    } else {
+      rejectedForm = submitted.getId();
+      formErrors.add((field + " " + message).strip());
+    }
   }
 }

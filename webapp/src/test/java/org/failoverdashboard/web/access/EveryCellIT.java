@@ -137,6 +137,8 @@ final class EveryCellIT {
   /** Where each page with a form is found, about something that exists. */
   private static Map<String, String> formPagePaths() throws Exception {
     String report = createReportWithFollowUp();
+    // Without a key, the page has no forms to rotate or revoke one.
+    staff.admin().rest("POST", "/keys", "{\"name\":\"cell\",\"grants\":[\"viewer\"]}");
     String cluster = "/inventory/clusters/catalog";
     return Map.ofEntries(
         Map.entry("account.xhtml", "/account"),
@@ -164,7 +166,8 @@ final class EveryCellIT {
     staff.admin().rest("POST", incident + "/follow-ups", "{\"what\":\"Look again\"}");
     String report = incident + "/report";
     Eventually.holds(
-        "the follow-up", () -> staff.admin().page(report).body().contains("name=\"form:done\""));
+        "the follow-up",
+        () -> staff.admin().page(report).body().contains("name=\"completion:done\""));
     return report;
   }
 

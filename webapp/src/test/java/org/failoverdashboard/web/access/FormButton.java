@@ -35,13 +35,20 @@ record FormButton(String file, String name, String action) {
 
   private static Stream<FormButton> findIn(Path file) {
     String page = read(file);
-    String formId =
-        FORM_PATTERN.matcher(page).results().map(match -> match.group(1)).findFirst().orElse("");
+
     String name = PAGES_DIRECTORY.relativize(file).toString();
     return BUTTON_PATTERN
         .matcher(page)
         .results()
-        .map(match -> new FormButton(name, formId + ":" + match.group(1), match.group(2)));
+        .map(match ->
+            new FormButton(
+                name,
+                formId(page.substring(0, match.start())) + ":" + match.group(1),
+                match.group(2)));
+  }
+
+  private static String formId(String textBeforeButton) {
+    return FORM_PATTERN.matcher(textBeforeButton).results().toList().getLast().group(1);
   }
 
   private static String read(Path file) {

@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.web.system.AdminRestClient;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,8 +43,9 @@ final class FormsIT {
     assertThat(priority()).isEqualTo(before);
     // The page is theirs, and deleting the node; saving it, with another address, is not.
     HttpResponse<String> response = staff.createUser("form.action", "admin:catalog").send(form);
-    assertThat(response.statusCode()).isEqualTo(403);
-    assertThat(response.body()).contains("urn:failover:problem:forbidden");
+    assertThat(response.body())
+        .contains("Nothing was changed", "Only an admin of the whole")
+        .doesNotContain("form:save");
     assertThat(response.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
     assertThat(priority()).isEqualTo(before);
   }
@@ -58,6 +60,24 @@ final class FormsIT {
 
     admin.send(loadForm().withField("form:priority", Integer.toString(before)).press("save"));
     assertThat(priority()).isEqualTo(before);
+  }
+
+  @Test
+  void onlyARefusedSubmissionCanBeRepeated() throws Exception {
+    FacesForm form =
+        FacesForm.parse(admin.page("/inventory/import").body())
+            .withField("form:document", "regions: [{code: once-1, latitude: 1, longitude: 1}]")
+            .press("write");
+    FacesForm refused = form.withField("form:document", "regions: [");
+    assertThat(admin.send(refused).body()).contains("cannot be read as YAML");
+    assertThat(admin.send(refused).body()).contains("cannot be read as YAML");
+    assertThat(admin.send(form).statusCode()).isEqualTo(302);
+    assertThat(new AdminRestClient(dashboardServer).delete("/regions/once-1", "*").status())
+        .isEqualTo(204);
+
+    assertThat(admin.send(form).statusCode()).isEqualTo(302);
+
+    assertThat(admin.rest("GET", "/regions/once-1", "").statusCode()).isEqualTo(404);
   }
 
   @Test

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.web.Programs;
@@ -74,7 +76,9 @@ final class OwnSessionsIT {
     assertThat(page).contains("Java-http-client (current)", "127.0.0.1", "Expires");
 
     currentBrowser.send(
-        FacesForm.parse(page, "form").withField("form:session", other).press("end"));
+        FacesForm.parse(page, "revocation")
+            .withField("revocation:session", PreviewDigest.of(List.of(other)))
+            .withField("revocation:end", ""));
 
     assertThat(otherBrowser.get(ME_PATH).statusCode()).isEqualTo(401);
     assertThat(currentBrowser.get(ME_PATH).statusCode()).isEqualTo(200);

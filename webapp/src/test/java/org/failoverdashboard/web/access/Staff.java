@@ -14,7 +14,7 @@ import org.failoverdashboard.fixtures.Eventually;
 /** Creates users in the running application as its administrator. */
 public final class Staff {
   static final String TEMPORARY_PASSWORD = "given by somebody else 1";
-  static final String PASSWORD = "chosen by myself 2 alone";
+  public static final String PASSWORD = "chosen by myself 2 alone";
 
   private final Visitor admin;
   private final URI baseUri;
@@ -73,7 +73,8 @@ public final class Staff {
   }
 
   /** Creates a user who has already changed the temporary password. */
-  Visitor createUser(String name, String... grants) throws IOException, InterruptedException {
+  public Visitor createUser(String name, String... grants)
+      throws IOException, InterruptedException {
     Visitor newUser = createWithTemporaryPassword(name, grants);
     var response =
         newUser.rest(

@@ -7,6 +7,7 @@ import static org.failoverdashboard.web.page.DashboardBrowser.respond;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
+import com.microsoft.playwright.options.SelectOption;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -86,7 +87,7 @@ final class AlertsPageIT {
       assertThat(dashboardBrowser.find("table")).containsText(inbox.address().getAuthority());
       dashboardBrowser.field("channel").selectOption("alerts");
       dashboardBrowser.field("test").press("Enter");
-      assertThat(dashboardBrowser.find("#tried")).containsText("Test notification delivered");
+      assertThat(dashboardBrowser.find("#result")).containsText("Test notification delivered");
       assertThat(inbox.requests().getFirst().event().path("version").asText()).isEqualTo("4");
 
       dashboardBrowser.open("/alerts").awaitLive();
@@ -134,29 +135,29 @@ final class AlertsPageIT {
           .hasText(Pattern.compile("^[^;]*lag or slow: alerts; .*15 min, escalate to lead\\s*$"));
       dashboardBrowser.checkPage("alerts-routes");
 
+      deleteChannel(dashboardBrowser, "lead");
+      assertThat(dashboardBrowser.find("#deletion")).containsText("is used by route 1");
       dashboardBrowser.fill("kind", "lag");
       dashboardBrowser.fill("cluster", "orders");
       dashboardBrowser.field("preview").press("Enter");
       assertThat(dashboardBrowser.find("#hearers"))
           .containsText("Channels notified of lag: alerts, lead (if unacknowledged for 15 min).");
-      dashboardBrowser.field("route").selectOption("1");
-      dashboardBrowser.field("delete-route").press("Enter");
+      dashboardBrowser.field("route").selectOption(new SelectOption().setIndex(1));
+      dashboardBrowser.confirmAndPress("delete-route");
       assertThat(dashboardBrowser.find("#routes")).hasCount(0);
       dashboardBrowser.fill("channels", "alerts");
       dashboardBrowser.fill("clusters", "ordres");
       dashboardBrowser.field("add-route").press("Enter");
       assertThat(dashboardBrowser.find("#routes ~ .notice")).containsText("cluster ordres");
-      dashboardBrowser.field("route").selectOption("1");
-      dashboardBrowser.field("delete-route").press("Enter");
+      dashboardBrowser.field("route").selectOption(new SelectOption().setIndex(1));
+      dashboardBrowser.confirmAndPress("delete-route");
       assertThat(dashboardBrowser.find("#routes")).hasCount(0);
-      dashboardBrowser.field("channel").selectOption("lead");
-      dashboardBrowser.press("delete");
+      deleteChannel(dashboardBrowser, "lead");
       dashboardBrowser.fill("kind", "no-such-kind");
       dashboardBrowser.field("preview").press("Enter");
       assertThat(dashboardBrowser.find("main")).containsText("must be an alert kind");
 
-      dashboardBrowser.field("channel").selectOption("alerts");
-      dashboardBrowser.press("delete");
+      deleteChannel(dashboardBrowser, "alerts");
       assertThat(dashboardBrowser.find("main")).containsText("No channels are configured");
       assertThat(dashboardBrowser.errors()).isEmpty();
     }
@@ -180,8 +181,7 @@ final class AlertsPageIT {
       dashboardBrowser.open("/alerts").awaitLive();
       handleAlert(dashboardBrowser, "orders/failover");
       dashboardBrowser.open("/settings/alerts").awaitLive();
-      dashboardBrowser.field("channel").selectOption("alerts");
-      dashboardBrowser.press("delete");
+      deleteChannel(dashboardBrowser, "alerts");
       system.dashboard().awaitHealthy();
     }
   }
@@ -209,6 +209,12 @@ final class AlertsPageIT {
     assertThat(alerts.at("/silences/0/matching/kinds/0").asText()).isEqualTo("failover");
     dashboardBrowser.find("[data-do=end-silence]").press("Enter");
     assertThat(dashboardBrowser.find("[data-silence]")).hasCount(0);
+  }
+
+  private static void deleteChannel(DashboardBrowser dashboardBrowser, String name) {
+    dashboardBrowser.field("deleted_channel").selectOption(name);
+    dashboardBrowser.fill("confirm", name);
+    dashboardBrowser.press("delete");
   }
 
   private void awaitDeliveryStatus(DashboardBrowser dashboardBrowser, String status) {

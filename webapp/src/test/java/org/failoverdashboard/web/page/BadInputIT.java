@@ -34,7 +34,7 @@ final class BadInputIT extends BrowserTestBase {
           /inventory/clusters/orders      | region_order     | nowhere-1        | save   | nowhere-1
           /inventory/clusters/orders      | approval_minutes | 1441             | save   | and 1 d
           /inventory/clusters/orders      | objective_percent | 100             | save   | below 100
-          /inventory/clusters/orders      | reason           | ''               | pause  | required
+          /inventory/clusters/orders      | observers_required | ''             | save   | required
           /inventory/clusters/orders      | confirm          | order            | delete | must be orders
           /inventory/clusters/orders/nodes/new | name        | Up Per           | save   | lower-case
           /inventory/clusters/orders/nodes/new | port        | x                | save   | number
@@ -48,7 +48,7 @@ final class BadInputIT extends BrowserTestBase {
           /access/users/new              | grants           | boss             | save   | auditor
           /access/keys                    | name             | ''               | create | 1 to 63
           /access/keys                    | expires_in_days  | 367              | create | 366
-          /access/keys                    | key              | ''               | revoke | choose one
+          /access/keys                    | grants           | boss             | create | auditor
           /account                        | session          | ''               | end    | choose one
           /simulate                       | duration_s       | 3601             | start  | 3600
           """)
@@ -56,9 +56,9 @@ final class BadInputIT extends BrowserTestBase {
       String path, String name, String value, String button, String errorText) {
     dashboardBrowser.signIn(path).awaitLive();
     enter(name, value);
-    page.locator("[id='form:" + button + "']").click();
+    dashboardBrowser.press(button);
 
-    Locator message = page.locator(".field:has([id='form:" + name + "']) .ui-message-error");
+    Locator message = dashboardBrowser.fieldError(name);
     assertThat(message).containsText(errorText);
     assertThat(page).hasURL(system.dashboard().program().uri() + path);
     if (!name.equals("password")) {

@@ -56,7 +56,7 @@ final class ClientRoutingFormsIT extends BrowserTestBase {
       page.getByLabel("Edit 127.0.0.1").click();
       assertThat(cluster().at("/poolers/0/password_stored").asText()).isEqualTo("false");
 
-      dashboardBrowser.press("remove-pooler");
+      dashboardBrowser.confirmAndPress("remove-pooler");
       assertThat(page.getByText("No pooler is declared")).isVisible();
       assertThat(dashboardBrowser.errors()).isEmpty();
     }
@@ -121,7 +121,7 @@ final class ClientRoutingFormsIT extends BrowserTestBase {
     assertThat(cluster().path("dns").toString())
         .contains("\"ttl\":30", "\"secret_stored\":true", "hmac-sha512", "127.0.1.2");
 
-    dashboardBrowser.press("remove-dns");
+    dashboardBrowser.confirmAndPress("remove-dns");
     assertThat(page.getByText("No DNS name is declared")).isVisible();
     assertThat(dashboardBrowser.errors()).isEmpty();
   }

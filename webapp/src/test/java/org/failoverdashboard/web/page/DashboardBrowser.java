@@ -154,7 +154,7 @@ final class DashboardBrowser implements AutoCloseable {
 
   /** A field or a button of the form that the server drew. */
   Locator field(String name) {
-    return find("[id='form:" + name + "']");
+    return find("main form [id$=':" + name + "']");
   }
 
   void fill(String name, String value) {
@@ -163,6 +163,12 @@ final class DashboardBrowser implements AutoCloseable {
 
   void press(String button) {
     field(button).click();
+  }
+
+  /** Presses a destructive button after selecting its form's confirmation. */
+  void confirmAndPress(String button) {
+    find("form:has([id$=':" + button + "']) [name=confirmed]").check();
+    press(button);
   }
 
   /** Presses Tab until the element has the focus, up to the given limit. */
@@ -178,7 +184,7 @@ final class DashboardBrowser implements AutoCloseable {
 
   /** What is said beside a field. */
   Locator fieldError(String name) {
-    return find(".field:has([id='form:" + name + "']) .ui-message-error");
+    return find(".field:has([id$=':" + name + "']) .ui-message-error");
   }
 
   /** Everything that axe finds wrong with the page as it is now. */

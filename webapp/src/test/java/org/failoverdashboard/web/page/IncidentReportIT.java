@@ -44,8 +44,7 @@ final class IncidentReportIT extends BrowserFaultTestBase {
     dashboardBrowser.field("what").fill("Order a second fibre");
     dashboardBrowser.field("due").fill("soon");
     dashboardBrowser.press("add");
-    assertThat(dashboardBrowser.find(".field:has([id='form:due']) .ui-message-error"))
-        .containsText("must be a date such as");
+    assertThat(dashboardBrowser.fieldError("due")).containsText("must be a date such as");
     dashboardBrowser.field("due").fill("2026-12-24");
     dashboardBrowser.field("owner").fill("bob");
     dashboardBrowser.press("add");

@@ -56,7 +56,7 @@ final class InventoryPagesIT extends BrowserTestBase {
     dashboardBrowser.fill("confirm", "il-central-1");
     dashboardBrowser.press("delete");
     page.waitForURL("**/inventory");
-    assertThat(page.getByText("il-central-1")).hasCount(0);
+    assertThat(page.locator("table").getByText("il-central-1")).hasCount(0);
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
@@ -128,7 +128,7 @@ final class InventoryPagesIT extends BrowserTestBase {
     system.dashboard().awaitHealthy();
     dashboardBrowser.signIn("/inventory/clusters/orders");
     assertThat(page.locator("#synchronous-status")).containsText("Enabled");
-    assertThat(page.locator("#form")).not().containsText("Enable synchronous replication");
+    assertThat(page.locator("#synchronous")).not().containsText("Enable synchronous replication");
     dashboardBrowser.open("/inventory/clusters/catalog");
     assertThat(dashboardBrowser.field("lose-nothing")).hasText("Enable synchronous replication");
     dashboardBrowser.field("without_standby").selectOption("continue");
@@ -138,24 +138,18 @@ final class InventoryPagesIT extends BrowserTestBase {
       assertThat(dashboardBrowser.field("lose-nothing")).hasCount(0);
       dashboardBrowser.checkPageAtAllWidths("policy");
     } finally {
-      dashboardBrowser.press("wait-no-more");
+      dashboardBrowser.confirmAndPress("wait-no-more");
       assertThat(dashboardBrowser.field("synchronous_goal")).hasValue("none");
     }
   }
 
   @Test
-  void pauseButtonDoesNotResumeAfterConcurrentPause() {
+  void pauseOpensTheDialogOfTheClusterPage() {
     dashboardBrowser.signIn("/inventory/clusters/catalog");
-    assertThat(dashboardBrowser.field("pause")).hasText("Pause automatic actions");
-    postAction("catalog", "pause");
-    try {
-      dashboardBrowser.fill("reason", "a new switch");
-      dashboardBrowser.press("pause");
 
-      assertThat(dashboardBrowser.field("pause")).hasText("Resume automatic actions");
-    } finally {
-      postAction("catalog", "resume");
-    }
+    page.locator("#pause").click();
+
+    assertThat(dialog("pause")).isVisible();
   }
 
   @Test
@@ -230,8 +224,7 @@ final class InventoryPagesIT extends BrowserTestBase {
     String regionYaml = "regions:\n  - {code: qa-1, name: Doha, latitude: 25.3, longitude: 51.5}\n";
     dashboardBrowser.fill("document", regionYaml);
     dashboardBrowser.press("write");
-    assertThat(page.getByText("Applied changes")).isVisible();
-    assertThat(page.locator("main table")).containsText("region qa-1");
+    assertThat(page.locator("#result")).containsText("created 1 region");
     dashboardBrowser.fill("document", regionYaml.replace("name: Doha, ", ""));
     dashboardBrowser.press("preview");
     assertThat(page.locator("main")).containsText("1 omitted field is reset.");

@@ -47,7 +47,7 @@ final class RolesInPagesIT extends BrowserTestBase {
       dashboardBrowser.fill("confirm", "page.viewer");
       dashboardBrowser.press("delete");
       page.waitForURL("**/access");
-      assertThat(page.getByText("page.viewer")).hasCount(0);
+      assertThat(page.locator("td, th").getByText("page.viewer")).hasCount(0);
 
       assertSignedOutAndBackIn(other);
     }
@@ -88,7 +88,7 @@ final class RolesInPagesIT extends BrowserTestBase {
     page.getByLabel("Wall display key").check();
     dashboardBrowser.press("create");
     String secret = page.locator("#secret").innerText();
-    assertThat(page.locator("main")).containsText("sign in with the username wall");
+    assertThat(page.locator("main")).containsText("Sign in with the username wall");
     assertThat(page.locator("tr:has-text('wall') [data-label=Expires]")).hasText("never");
     dashboardBrowser.checkAccessibility("keys-screen");
 
@@ -109,7 +109,8 @@ final class RolesInPagesIT extends BrowserTestBase {
       assertThat(wallDisplay.page().locator("main"))
           .containsText(Pattern.compile("Ask .*admin.* for the role operator"));
 
-      dashboardBrowser.field("key").selectOption("wall");
+      dashboardBrowser.field("revoked_key").selectOption("wall");
+      dashboardBrowser.fill("confirm", "wall");
       dashboardBrowser.press("revoke");
       wallDisplay.page().waitForURL("**/login.xhtml**");
       wallDisplay.open("/?kiosk");

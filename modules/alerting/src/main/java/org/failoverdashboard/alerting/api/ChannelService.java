@@ -24,6 +24,7 @@ public interface ChannelService {
    */
   NotificationChannel save(String name, @Nullable ChannelForm form, Actor actor);
 
+  /** Refuses while a route uses the channel, because that route would no longer apply. */
   void delete(String name, Actor actor);
 
   /** Sends a test notification and waits for the response. */
@@ -37,8 +38,14 @@ public interface ChannelService {
   /** Returns a warning for each name in these routes that matches nothing in the inventory. */
   List<String> routeWarnings(List<AlertRoute> routes);
 
-  /** Replaces all routes. */
-  List<AlertRoute> replaceRoutes(@Nullable List<@Nullable AlertRoute> routes, Actor actor);
+  /**
+   * Replaces all routes.
+   *
+   * @param shown the {@link org.failoverdashboard.common.PreviewDigest} of the routes that the user
+   *     saw; null replaces any
+   */
+  List<AlertRoute> replaceRoutes(
+      @Nullable List<@Nullable AlertRoute> routes, @Nullable String shown, Actor actor);
 
   /** Exports channels and routes in document form, without secrets. */
   AlertingForm export();

@@ -3,9 +3,11 @@ package org.failoverdashboard.alerting.domain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
@@ -167,5 +169,19 @@ public final class AlertScopeValidator {
     return values.stream()
         .filter(value -> !allowedValues.contains(value))
         .map(value -> new Violation(field, value + " " + reason));
+  }
+
+  /** Returns why a channel cannot be deleted, or empty if no route uses it. */
+  public static Optional<String> findUse(String channel, List<AlertRoute> routes) {
+    List<String> positions =
+        IntStream.range(0, routes.size())
+            .filter(index -> named(List.of(routes.get(index))).contains(channel))
+            .mapToObj(index -> "route " + (index + 1))
+            .toList();
+    return positions.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "The channel %s cannot be deleted, because it is used by %s. Change the routes first."
+                .formatted(channel, String.join(" and ", positions)));
   }
 }

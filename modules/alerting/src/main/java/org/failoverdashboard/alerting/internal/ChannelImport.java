@@ -139,6 +139,7 @@ final class ChannelImport implements ImportSection {
 
   @Override
   public void write(Connection connection, Actor actor) throws SQLException {
+    rows.lockRoutes(connection);
     // Uses the same lock order as delivery: channels first, then events.
     Sql.execute(connection, "select from alert_channel order by name for update");
     Plan plan = planImport(connection);
@@ -191,6 +192,12 @@ final class ChannelImport implements ImportSection {
           form.routes() == null ? null : AlertScopeValidator.routes(form.routes(), existingNames);
     } catch (InvalidInputException e) {
       violations.addAll(prefixViolations(FIELD_PREFIX + "routes", e));
+    }
+    if (form.routes() == null) {
+      for (String name : namesToDelete) {
+        AlertScopeValidator.findUse(name, previousRoutes)
+            .ifPresent(reason -> violations.add(new Violation("", reason)));
+      }
     }
     InvalidInputException.throwIfAny(violations);
     return new Plan(wanted, namesToDelete, previousRoutes, routes);

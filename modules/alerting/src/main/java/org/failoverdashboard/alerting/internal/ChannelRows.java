@@ -242,6 +242,11 @@ final class ChannelRows {
     return Sql.list(connection, sql, row -> fromJson(row.getString(1), AlertRoute.class));
   }
 
+  /** Serializes the changes of routes and the deletion of their channels. Readers do not wait. */
+  void lockRoutes(Connection connection) throws SQLException {
+    Sql.execute(connection, "lock table alert_route in share row exclusive mode");
+  }
+
   void replaceRoutes(Connection connection, List<AlertRoute> routes) throws SQLException {
     Sql.update(connection, "delete from alert_route");
     for (int position = 0; position < routes.size(); position++) {

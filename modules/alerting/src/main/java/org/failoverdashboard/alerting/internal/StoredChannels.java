@@ -36,6 +36,7 @@ import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.domain.NotificationPlanner;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
@@ -45,6 +46,7 @@ import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -162,7 +164,15 @@ final class StoredChannels implements ChannelService {
 
   @Override
   public void delete(String name, Actor actor) {
-    transactions.run(connection -> delete(connection, name, actor));
+    transactions.run(connection -> {
+      rows.lockRoutes(connection);
+      String deleted = delete(connection, name, actor);
+      AlertScopeValidator.findUse(name, rows.routes(connection))
+          .ifPresent(reason -> {
+            throw new InventoryConflictException("", reason);
+          });
+      return deleted;
+    });
   }
 
   String delete(Connection connection, String name, Actor actor) throws SQLException {
@@ -262,8 +272,11 @@ final class StoredChannels implements ChannelService {
   }
 
   @Override
-  public List<AlertRoute> replaceRoutes(@Nullable List<@Nullable AlertRoute> routes, Actor actor) {
+  public List<AlertRoute> replaceRoutes(
+      @Nullable List<@Nullable AlertRoute> routes, @Nullable String shown, Actor actor) {
     return transactions.run(connection -> {
+      rows.lockRoutes(connection);
+      PreviewDigest.require(shown, PreviewDigest.of(rows.routes(connection)), "The list of routes");
       Set<String> channelNames = new HashSet<>(rows.names(connection));
       channelNames.addAll(AlertScopeValidator.named(rows.routes(connection)));
       return saveRoutes(connection, AlertScopeValidator.routes(routes, channelNames), actor);

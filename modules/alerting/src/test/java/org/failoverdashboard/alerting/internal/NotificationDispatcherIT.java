@@ -626,7 +626,7 @@ class NotificationDispatcherIT {
   void recipientPreviewConsidersMaintenanceAndBroadcastAlerts() {
     createChannel("chat", ChannelType.SLACK);
     createChannel("pager", ChannelType.WEBHOOK);
-    channels.replaceRoutes(List.of(new AlertRoute(null, List.of("pager"), false, null)), ANN);
+    channels.replaceRoutes(List.of(new AlertRoute(null, List.of("pager"), false, null)), null, ANN);
 
     assertThat(channels.recipients("lag", null)).containsExactly(new AlertRecipient("pager", 0));
     assertThat(channels.recipients("lag", "orders")).isEmpty();
