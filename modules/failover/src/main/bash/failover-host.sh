@@ -174,7 +174,7 @@ fi
 [[ ${1-} =~ ^[0-9]{1,5}$ && ${2-} =~ ^(check|restart|rejoin|$local_actions)$ ]] || usage
 port=$1 host_action=$2
 shift 2
-export FAILOVER_REJOIN_CONF=/etc/failover-host/$port.conf
+export FAILOVER_REJOIN_CONF=${FAILOVER_HOST_SETTINGS:-/etc/failover-host}/$port.conf # the demo has several hosts on one machine
 for file in "$rejoin" "$FAILOVER_REJOIN_CONF"; do [ -r "$file" ] || refuse "$file is missing" 127; done
 # shellcheck source=target/lint/rejoin.sh
 . "$rejoin"

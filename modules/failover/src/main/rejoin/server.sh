@@ -56,7 +56,7 @@ resolve_data() {
 find_server() {
   debian_name=''
   if is_debian_cluster; then find_debian_server; else find_other_server; fi
-  home=$(getent passwd "$owner" | cut -d : -f 6)
+  home=${HOME_DIRECTORY:-$(getent passwd "$owner" | cut -d : -f 6)}
   state=$home/.rejoin-$(cksum <<<"$DATA" | cut -d ' ' -f 1)
   SAVE_DIRECTORY=$(readlink -m "${SAVE_DIRECTORY:-$home/rejoin-saved}")
   systemd_unit=$(find_unit)

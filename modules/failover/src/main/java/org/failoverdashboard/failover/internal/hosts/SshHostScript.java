@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal.hosts;
 
-import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,7 +9,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.HostAccess;
@@ -19,11 +17,7 @@ import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Reaches the host script with OpenSSH, using only the stored key and the recorded host keys. */
-@SingletonBean
-public record SshHostScript(HostAccessStore store, Time time) implements HostScript {
-  @Inject
-  public SshHostScript {}
-
+record SshHostScript(HostAccessStore store, Time time) implements HostScript {
   private static final String HOST_ALIAS = "database-host";
   private static final List<String> SSH_OPTIONS =
       List.of(
