@@ -130,6 +130,7 @@ install_prerequisites() {
     pages)
       install_prerequisites forms
       need "$purpose" firefox-esr firefox
+      need_postgres "$purpose"
       ;;
     access | forms | operations)
       need_browser

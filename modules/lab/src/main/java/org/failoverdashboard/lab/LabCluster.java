@@ -134,6 +134,19 @@ public final class LabCluster implements AutoCloseable {
     }
   }
 
+  /** Creates the user with which {@code failover setup} lets pg_rewind log in. */
+  Credentials createRewindRole() {
+    Credentials role = new Credentials("failover_rewind", LabSecrets.password(), "postgres");
+    executeGrant(
+        """
+        CREATE ROLE %1$s LOGIN PASSWORD '%2$s' IN ROLE pg_checkpoint;
+        GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
+          pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) TO %1$s
+        """
+            .formatted(role.user(), role.password()));
+    return role;
+  }
+
   /** Adds the optional privilege of roles.sql that detects diverged timelines. */
   public void grantHistoryFiles() {
     executeGrant(

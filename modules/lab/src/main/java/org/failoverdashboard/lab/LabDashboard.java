@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class LabDashboard implements AutoCloseable {
   private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration VERIFIED_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration VERIFY_INTERVAL = Duration.ofSeconds(1);
 
   private final Options options;
   private final Time time;
@@ -157,7 +159,20 @@ public final class LabDashboard implements AutoCloseable {
           throw new LabException(
               "Cluster " + cluster.name() + " did not become healthy in time: " + status(cluster));
         }
-        sleepPollInterval();
+        sleep(POLL_INTERVAL);
+      }
+    }
+  }
+
+  /**
+   * Runs the readiness checks, including those on the hosts, until all of them have a result. After
+   * the timeout, the dashboard shows which could not run.
+   */
+  public void awaitVerified() {
+    long deadlineNanos = time.nanoTime() + VERIFIED_TIMEOUT.toNanos();
+    for (LabCluster cluster : lab().clusters()) {
+      while (!isVerified(cluster) && time.nanoTime() - deadlineNanos < 0) {
+        sleep(VERIFY_INTERVAL);
       }
     }
   }
@@ -208,9 +223,15 @@ public final class LabDashboard implements AutoCloseable {
     return status(cluster).path("diagnosis").path("kind").asText().equals("HEALTHY");
   }
 
-  private void sleepPollInterval() {
+  private boolean isVerified(LabCluster cluster) {
+    JsonNode readiness = client.find("/api/v1/clusters/" + cluster.name() + "/readiness?now=true");
+    return readiness.path("verdict").path("state").asText().equals("READY")
+        && readiness.path("unverified").isEmpty();
+  }
+
+  private void sleep(Duration duration) {
     try {
-      time.sleep(POLL_INTERVAL);
+      time.sleep(duration);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LabException("Interrupted while the clusters came up", e);

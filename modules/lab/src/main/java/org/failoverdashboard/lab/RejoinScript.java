@@ -7,9 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Provides the rejoin command that turns a former lab primary into a standby. */
+/**
+ * Provides the rejoin command that turns a former lab primary into a standby by a copy. It serves
+ * the bundled PostgreSQL, which lacks the programs that {@link LabHosts} need.
+ */
 public final class RejoinScript {
-  private static final String FILE_NAME = "rejoin.sh";
+  static final String FILE_NAME = "rejoin.sh";
 
   private RejoinScript() {}
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # rejoin.sh CLUSTER NODE PRIMARY [COMMAND]: asks the lab that owns this directory to make the node a standby of the primary.
-# COMMAND is rejoin, rebuild or restart. Uses Bash sockets, because they are fast and curl may be missing.
+# COMMAND is rejoin, or another command of the lab. Uses Bash sockets, because they are fast and curl may be missing.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 port=$(sed -n 's/^port=//p' "$here/lab-control.properties")

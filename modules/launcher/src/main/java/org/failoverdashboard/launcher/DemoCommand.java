@@ -6,11 +6,17 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.text.Resources;
 import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.lab.DemoTopology;
+import org.failoverdashboard.lab.Lab;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabDashboard;
+import org.failoverdashboard.lab.LabHosts;
+import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.network.RegionLatency;
 import picocli.CommandLine.Command;
 
@@ -22,6 +28,12 @@ import picocli.CommandLine.Command;
 final class DemoCommand implements LauncherCommand {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(100);
   private static final Duration WRITER_TIMEOUT = Duration.ofSeconds(2);
+  private static final String WITHOUT_POSTGRES_WARNING =
+      """
+      WARNING: The demo cannot check its hosts or report lost transactions, because the bundled
+      PostgreSQL lacks psql, pg_rewind and pg_waldump. Failover works. For the full demo on Linux,
+      install PostgreSQL 15 to 18 (sudo apt-get install postgresql) and start it again.\
+      """;
 
   @Override
   public boolean isUnprivileged() {
@@ -30,8 +42,7 @@ final class DemoCommand implements LauncherCommand {
 
   @Override
   public void run(CommandContext commandContext) {
-    Path demoDirectory = directory(commandContext);
-    StateDirectory.lockAndClear(demoDirectory, "The demo");
+    Path demoDirectory = DemoDirectory.lockAndClear(commandContext);
     LabDashboard demo =
         LabDashboard.starting(
             new LabDashboard.Options(
@@ -49,10 +60,6 @@ final class DemoCommand implements LauncherCommand {
     ShutdownHook.await();
   }
 
-  static Path directory(CommandContext commandContext) {
-    return StateDirectory.of(commandContext.repository(), "demo");
-  }
-
   /** Returns the few user settings that also apply to the demo. */
   private static Map<String, String> forwardedSettings(CommandContext commandContext) {
     Map<String, String> settings = new HashMap<>(commandContext.variables());
@@ -67,16 +74,24 @@ final class DemoCommand implements LauncherCommand {
         .variables()
         .getOrDefault(
             "FAILOVER_METRICS_PASSWORD",
-            InstallationSecrets.in(StateDirectory.of(commandContext.repository(), "demo-metrics"))
-                .passwordOf("metrics"));
+            InstallationSecrets.in(DemoDirectory.ofMetrics(commandContext)).passwordOf("metrics"));
   }
 
   private static void startDemo(LabDashboard demo, Path demoDirectory, CliConsole console) {
+    Optional<Path> postgres = LabHosts.findPostgres();
+    List<LabSpec> specs =
+        Stream.of(DemoTopology.orders(demoDirectory), DemoTopology.catalog(demoDirectory))
+            .map(spec -> postgres.map(spec::installedIn).orElse(spec))
+            .toList();
     console.step(
         "Starting two PostgreSQL clusters, seven servers",
-        () ->
-            demo.startLab(
-                List.of(DemoTopology.orders(demoDirectory), DemoTopology.catalog(demoDirectory))));
+        () -> {
+          Lab lab = demo.startLab(specs);
+          if (postgres.isPresent()) {
+            LabHosts.install(
+                lab, demoDirectory, setupScript("failover-host.sh"), setupScript("rejoin.sh"));
+          }
+        });
     for (LabCluster cluster : demo.lab().clusters()) {
       RegionLatency.apply(cluster, DemoTopology.INSTANCE_REGION);
     }
@@ -85,6 +100,16 @@ final class DemoCommand implements LauncherCommand {
     console.step(
         "Registering the clusters", () -> demo.importInventory(DemoTopology::withLagWarning));
     console.step("Waiting for all standbys to stream", demo::awaitHealthy);
+    if (postgres.isPresent()) {
+      console.step("Checking the hosts", demo::awaitVerified);
+    } else {
+      console.print(WITHOUT_POSTGRES_WARNING);
+    }
+  }
+
+  /** Returns a script that {@code failover setup} installs on database hosts. */
+  private static String setupScript(String name) {
+    return Resources.text(DemoCommand.class, "/org/failoverdashboard/client/setup/" + name);
   }
 
   private static void printInstructions(LabDashboard demo, CommandContext commandContext) {
@@ -108,7 +133,7 @@ final class DemoCommand implements LauncherCommand {
                 dashboardUri,
                 demo.program().adminPassword(),
                 DemoStatusCommand.primaryPid(demo.lab().status()),
-                directory(commandContext),
+                DemoDirectory.of(commandContext),
                 demo.program().metricsPassword(),
                 commandContext.httpsUri()));
   }

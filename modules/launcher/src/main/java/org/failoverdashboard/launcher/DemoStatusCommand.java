@@ -19,7 +19,7 @@ final class DemoStatusCommand implements LauncherCommand {
 
   @Override
   public void run(CommandContext commandContext) {
-    LabStatus status = LabClient.in(DemoCommand.directory(commandContext)).status();
+    LabStatus status = LabClient.in(DemoDirectory.of(commandContext)).status();
     commandContext.console().print(formatTable(status));
   }
 

@@ -72,7 +72,7 @@ final class LabCommand implements LauncherCommand {
                 "bytes_per_second",
                 bytesPerSecond));
     parameters.values().removeIf(String::isEmpty);
-    LabClient lab = LabClient.in(DemoCommand.directory(commandContext));
+    LabClient lab = LabClient.in(DemoDirectory.of(commandContext));
     commandContext.console().print(lab.command(action, parameters));
   }
 }

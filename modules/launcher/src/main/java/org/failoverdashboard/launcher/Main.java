@@ -103,7 +103,7 @@ public final class Main {
     return Optional.ofNullable(context.variables().get("FAILOVER_ADMIN_PASSWORD"))
         .filter(password -> !password.isBlank())
         .or(() -> adminPasswordIn(new DataOption().resolve(context)))
-        .or(() -> includeDemo ? adminPasswordIn(DemoCommand.directory(context)) : Optional.empty());
+        .or(() -> includeDemo ? adminPasswordIn(DemoDirectory.of(context)) : Optional.empty());
   }
 
   private static Optional<String> adminPasswordIn(Path directory) {

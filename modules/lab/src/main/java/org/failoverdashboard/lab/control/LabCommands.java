@@ -30,6 +30,7 @@ record LabCommands(Lab lab, LabSimulations simulations) {
       case "rejoin" -> Optional.of(rejoinNode(parameters));
       case "rebuild" -> Optional.of(stopNode(parameters) + " " + rejoinNode(parameters));
       case "restart" -> Optional.of(stopNode(parameters) + " " + startNode(parameters));
+      case "reach" -> Optional.of(reachHost(parameters));
       case "fault" -> Optional.of(injectFault(parameters));
       case "heal" -> Optional.of(healNode(parameters));
       case "simulate" -> Optional.of(simulations.begin(parameters));
@@ -81,6 +82,15 @@ record LabCommands(Lab lab, LabSimulations simulations) {
     return cluster.rejoin(node.name(), primary)
         ? node.name() + " streams from " + primary + "."
         : node.name() + " streamed from " + primary + " already.";
+  }
+
+  /** A fault that separates the instances from a server also separates them from its host. */
+  private String reachHost(Parameters parameters) {
+    LabNode node = requireNode(parameters);
+    if (!node.clientProxy().isPassable()) {
+      throw new LabException("The host of " + node.name() + " is unreachable.");
+    }
+    return "The host of " + node.name() + " is reachable.";
   }
 
   private static String primaryOf(LabCluster cluster) {

@@ -143,6 +143,12 @@ public final class FaultProxy implements AutoCloseable {
     links.remove(id);
   }
 
+  /** Whether a new connection would get a response, if the server runs. */
+  public boolean isPassable() {
+    LinkFault fault = links.effectiveFault(ProxyLinks.UNKNOWN_PEER);
+    return !fault.cut() && !fault.silentToServer() && !fault.silentFromServer();
+  }
+
   /** Nothing is wrong any more; what was silent arrives. */
   public void heal() {
     links.heal();
