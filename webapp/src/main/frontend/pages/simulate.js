@@ -7,7 +7,7 @@ import { feed } from "../parts/feed.js";
 const fault = place("form:fault");
 const lag = place("form:lag_ms");
 
-const draw = (state, now) => feed(place("past"), state.events.filter(({ type }) => type.startsWith("simulation.")), now);
+const draw = (state, now) => feed(place("recent"), state.events.filter(({ type }) => type.startsWith("simulation.")), now);
 
 /** Shows the lag field only for the lag fault. */
 function sized() {

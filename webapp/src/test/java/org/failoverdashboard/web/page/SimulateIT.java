@@ -50,7 +50,7 @@ final class SimulateIT extends BrowserTestBase {
     assertThat(runningSimulations()).hasCount(1);
     assertThat(runningSimulations()).hasAttribute("data-real", "true");
     assertThat(runningSimulations()).containsText("lag of 3 s on node " + standby.name());
-    assertThat(dashboardBrowser.find("#past [data-type='simulation.started']").first())
+    assertThat(dashboardBrowser.find("#recent [data-type='simulation.started']").first())
         .containsText("lag of 3");
     dashboardBrowser.checkAccessibility("simulate-running");
 
