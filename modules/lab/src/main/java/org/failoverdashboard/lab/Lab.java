@@ -41,7 +41,7 @@ public final class Lab implements AutoCloseable {
   /** One writer a cluster, each committing about so often; they stop with the lab. */
   public void startWriters(Duration interval, Duration timeout) {
     for (LabCluster cluster : clusters) {
-      writers.add(LabWriter.start(cluster, interval, timeout, time));
+      writers.add(LabWriter.startAsApplication(cluster, interval, timeout, time));
     }
   }
 

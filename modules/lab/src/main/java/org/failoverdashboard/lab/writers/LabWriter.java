@@ -35,6 +35,7 @@ public final class LabWriter implements AutoCloseable {
   private final LabCluster cluster;
   private final Duration writeInterval;
   private final Duration timeout;
+  private final boolean reconnects;
   private final Time time;
   private final AtomicLong nextRowId;
   private final List<AcknowledgedCommit> commits = new ArrayList<>();
@@ -45,7 +46,9 @@ public final class LabWriter implements AutoCloseable {
 
   private volatile boolean closed;
 
-  private LabWriter(LabCluster cluster, Duration writeInterval, Duration timeout, Time time) {
+  private LabWriter(
+      LabCluster cluster, Duration writeInterval, Duration timeout, boolean reconnects, Time time) {
+    this.reconnects = reconnects;
     this.cluster = cluster;
     this.writeInterval = writeInterval;
     this.timeout = timeout;
@@ -63,8 +66,17 @@ public final class LabWriter implements AutoCloseable {
    */
   public static LabWriter start(
       LabCluster cluster, Duration writeInterval, Duration timeout, Time time) {
-    LabWriter writer = new LabWriter(cluster, writeInterval, timeout, time);
-    for (LabNode node : cluster.nodes()) {
+    return start(new LabWriter(cluster, writeInterval, timeout, false, time));
+  }
+
+  /** Like {@link #start}, but opens a new session on a promoted node, as an application does. */
+  public static LabWriter startAsApplication(
+      LabCluster cluster, Duration writeInterval, Duration timeout, Time time) {
+    return start(new LabWriter(cluster, writeInterval, timeout, true, time));
+  }
+
+  private static LabWriter start(LabWriter writer) {
+    for (LabNode node : writer.cluster.nodes()) {
       writer.threads.add(
           Thread.ofVirtual().name("writer of " + node.name()).start(() -> writer.run(node)));
     }
@@ -130,10 +142,16 @@ public final class LabWriter implements AutoCloseable {
         try (WriterSession session =
             WriterSession.open(node.address(), cluster.writer(), timeout)) {
           CountDownLatch turn = new CountDownLatch(1);
+          boolean waited = false;
           while (!closed && !(session.isWritable() && writing.compareAndSet(null, turn))) {
+            waited = true;
             pause(POLL_INTERVAL);
           }
-          writeUntilFailure(node, session, turn);
+          if (waited && reconnects) {
+            endTurn(turn);
+          } else {
+            writeUntilFailure(node, session, turn);
+          }
         } catch (SQLException _) {
           pause(RECONNECT_DELAY);
         }
@@ -169,9 +187,13 @@ public final class LabWriter implements AutoCloseable {
     } catch (SQLException _) {
       // The node may still be the primary, so the caller reconnects without a pause.
     } finally {
-      writing.set(null);
-      turn.countDown();
+      endTurn(turn);
     }
+  }
+
+  private void endTurn(CountDownLatch turn) {
+    writing.set(null);
+    turn.countDown();
   }
 
   private synchronized void add(AcknowledgedCommit commit) {
