@@ -13,8 +13,11 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
@@ -25,6 +28,7 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertService;
 import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.api.ChannelService;
+import org.failoverdashboard.alerting.api.SilencedAlert;
 import org.failoverdashboard.web.access.Authorizer;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.operations.ReasonForm;
@@ -51,15 +55,17 @@ public class AlertsResource {
    * The alerts visible to the caller. An alert that affects several clusters lists only the visible
    * ones.
    *
-   * @param open newest first
+   * @param open most urgent first
    * @param ended the most recently resolved
    * @param coveredBy the key of the alert that is sent instead, by the id of an open alert
+   * @param silenced the open alerts of which no channel is notified, by their id
    */
   public record AlertList(
       List<Alert> open,
       List<Alert> ended,
       List<AlertSilence> silences,
-      Map<UUID, String> coveredBy) {
+      Map<UUID, String> coveredBy,
+      Map<UUID, SilencedAlert> silenced) {
     public AlertList {
       open = List.copyOf(open);
       ended = List.copyOf(ended);
@@ -73,7 +79,8 @@ public class AlertsResource {
       description =
           "Alert kinds are listed in docs/reference/alerts.md. Times come from the instance's"
               + " clock. With as_of, only the alerts that were open at that time are"
-              + " returned. Resolved alerts are kept for 90 days.")
+              + " returned. Resolved alerts are kept for 90 days. Open alerts are sorted by"
+              + " severity, with acknowledged and silenced ones last in each.")
   @APIResponse(responseCode = "200", description = "Open and recently resolved alerts")
   public AlertList list(
       @Parameter(description = "ISO-8601, such as 2026-11-24T12:00:00Z. Default: now")
@@ -82,14 +89,33 @@ public class AlertsResource {
     if (asOf != null) {
       Instant asOfTime = TimestampParser.read("as_of", asOf);
       return new AlertList(
-          filterVisible(alertService.openAt(asOfTime)), List.of(), List.of(), Map.of());
+          urgentFirst(filterVisible(alertService.openAt(asOfTime)), Set.of()),
+          List.of(),
+          List.of(),
+          Map.of(),
+          Map.of());
     }
-    List<Alert> open = filterVisible(alertService.open());
+    // A shared alert is silenced only if it is for all its clusters, including hidden ones.
+    List<Alert> all = alertService.open();
+    List<Alert> open = filterVisible(all);
+    Map<UUID, SilencedAlert> silenced = new HashMap<>(channelService.silenced(all));
+    silenced.keySet().retainAll(Set.copyOf(open.stream().map(Alert::id).toList()));
     return new AlertList(
-        open,
+        urgentFirst(open, silenced.keySet()),
         filterVisible(alertService.resolved(MAX_ENDED_ALERTS)),
         caller.visible().everything() ? channelService.silences() : List.of(),
-        alertService.coveringKeys(open));
+        alertService.coveringKeys(open),
+        silenced);
+  }
+
+  /** Within a severity, alerts that no user has dealt with come first, and then the newest. */
+  static List<Alert> urgentFirst(List<Alert> alerts, Set<UUID> silenced) {
+    return alerts.stream()
+        .sorted(
+            Comparator.comparing(Alert::severity)
+                .thenComparing(it -> it.acknowledged() != null || silenced.contains(it.id()))
+                .thenComparing(Alert::openedAt, Comparator.reverseOrder()))
+        .toList();
   }
 
   @POST

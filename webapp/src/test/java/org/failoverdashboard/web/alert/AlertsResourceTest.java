@@ -15,6 +15,38 @@ import org.junit.jupiter.api.Test;
 
 class AlertsResourceTest {
   @Test
+  void criticalAndUnhandledAlertsComeFirst() {
+    List<Alert> urgentFirst =
+        List.of(
+            alert(2, Severity.CRITICAL, false),
+            alert(1, Severity.CRITICAL, false),
+            alert(3, Severity.CRITICAL, true),
+            alert(4, Severity.WARNING, false),
+            alert(6, Severity.WARNING, false),
+            alert(5, Severity.WARNING, true));
+
+    assertThat(AlertsResource.urgentFirst(urgentFirst.reversed(), Set.of(new UUID(0, 6))))
+        .isEqualTo(urgentFirst);
+  }
+
+  private static Alert alert(int second, Severity severity, boolean acknowledged) {
+    Instant opened = Instant.ofEpochSecond(second);
+    return new Alert(
+        new UUID(0, second),
+        "orders",
+        "lag",
+        severity,
+        "A standby lags",
+        "orders",
+        null,
+        List.of(),
+        opened,
+        acknowledged ? new Alert.Acknowledged("ann", opened, "") : null,
+        null,
+        List.of());
+  }
+
+  @Test
   void limitedUserSeesARegionAlertWithOnlyTheirClusters() {
     List<AffectedCluster> clusters =
         Stream.of("crm", "orders")

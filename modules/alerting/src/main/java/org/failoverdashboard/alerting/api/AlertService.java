@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 public interface AlertService {
   int MAX_PAGE_SIZE = 500;
 
+  /** Returns the ids of all alert kinds, sorted. */
+  List<String> kinds();
+
   /** Returns the open alerts, newest first. */
   List<Alert> open();
 

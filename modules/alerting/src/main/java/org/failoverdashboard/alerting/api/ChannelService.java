@@ -1,6 +1,7 @@
 package org.failoverdashboard.alerting.api;
 
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
@@ -68,6 +69,9 @@ public interface ChannelService {
 
   /** Returns the unexpired silences, earliest expiry first. */
   List<AlertSilence> silences();
+
+  /** Returns the state of those open alerts that a silence or maintenance mutes, by their id. */
+  Map<UUID, SilencedAlert> silenced(List<Alert> openAlerts);
 
   AlertSilence silence(@Nullable SilenceForm form, Actor actor);
 

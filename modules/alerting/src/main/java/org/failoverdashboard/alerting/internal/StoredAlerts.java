@@ -21,6 +21,8 @@ import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.domain.AlertCoverage;
 import org.failoverdashboard.alerting.domain.AlertEvaluator;
 import org.failoverdashboard.alerting.domain.AlertEvaluator.AlertChange;
+import org.failoverdashboard.alerting.domain.AlertRule;
+import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.NotificationPlanner;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -85,6 +87,11 @@ final class StoredAlerts implements AlertService {
     this.events = new AlertEvents(eventStore, idGenerator, time);
     this.idGenerator = idGenerator;
     this.time = time;
+  }
+
+  @Override
+  public List<String> kinds() {
+    return AlertRules.RULES.stream().map(AlertRule::id).sorted().toList();
   }
 
   @Override

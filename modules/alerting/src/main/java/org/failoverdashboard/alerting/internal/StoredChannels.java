@@ -29,12 +29,14 @@ import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.api.SilenceForm;
+import org.failoverdashboard.alerting.api.SilencedAlert;
 import org.failoverdashboard.alerting.domain.AlertRouter;
 import org.failoverdashboard.alerting.domain.AlertRule;
 import org.failoverdashboard.alerting.domain.AlertScopeValidator;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.domain.NotificationPlanner;
+import org.failoverdashboard.alerting.domain.SilenceMatcher;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
 import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.SingletonBean;
@@ -385,6 +387,22 @@ final class StoredChannels implements ChannelService {
     return transactions.run(connection -> rows.silences(connection, time.now())).stream()
         .filter(NotificationPlanner::isUserCreated)
         .toList();
+  }
+
+  @Override
+  public Map<UUID, SilencedAlert> silenced(List<Alert> openAlerts) {
+    if (openAlerts.isEmpty()) {
+      return Map.of();
+    }
+    Instant now = time.now();
+    List<AlertSilence> silences =
+        NotificationPlanner.silences(
+            transactions.run(connection -> rows.silences(connection, now)), inventory.clusters());
+    Map<UUID, SilencedAlert> silenced = new HashMap<>();
+    for (Alert alert : openAlerts) {
+      SilenceMatcher.match(alert, silences, now).ifPresent(it -> silenced.put(alert.id(), it));
+    }
+    return silenced;
   }
 
   @Override
