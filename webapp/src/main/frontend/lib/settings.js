@@ -12,12 +12,16 @@ export function setting(name) {
   }
 }
 
-export function prefer(name, value) {
+export function remember(name, value) {
   try {
     localStorage.setItem(PREFIX + name, value);
   } catch {
     // As above.
   }
+}
+
+export function prefer(name, value) {
+  remember(name, value);
   document.documentElement.dataset[name] = value;
   dispatchEvent(new CustomEvent("preferred", { detail: { name, value } }));
 }

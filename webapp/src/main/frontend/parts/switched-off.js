@@ -1,5 +1,5 @@
-// Notices for paused clusters, nodes in maintenance and closed regions. Every page shows them, because a forgotten
-// pause prevents failover.
+// Notices for paused clusters, nodes in maintenance, closed regions and incomplete failbacks. Every page shows them,
+// because a forgotten pause prevents failover.
 
 import { h } from "../lib/dom.js";
 import { plural, time } from "../lib/format.js";
@@ -7,36 +7,45 @@ import { badge } from "../lib/icons.js";
 import { ask, clusterPath, regionPath } from "../lib/links.js";
 import { mayAct, seesAll } from "../lib/rights.js";
 import { nodeLook, PAUSED } from "../lib/words.js";
+import { incompleteFailbacks } from "./failbacks.js";
 
 /** Maximum number listed. The rest are counted. */
 const MOST = 3;
 
 const CLOSED = { word: "Region closed", icon: "pause", tone: "warning" };
 
-/** Evacuations that keep regions closed. They are not part of the live state. */
-let closing = [];
+const FAILBACK_POLL_MS = 5_000;
+
+/** Evacuations and failbacks, newest first. They are not part of the live state. */
+let moves = [];
+let loadedAt = 0;
+
+/** No event reports the end of a failback. */
+const isOutdated = () => Date.now() - loadedAt > FAILBACK_POLL_MS && moves.some(({ kind, state }) => kind === "RETURN" && state === "MOVING");
 
 /** Reloads on region events, and after a reconnect in case one was missed. */
 export function heardOfRegions({ type, event }, soon) {
-  if ((type === "snapshot" || type === "resumed" || event?.type.startsWith("fleet.region_")) && seesAll()) return load(soon);
+  if ((type === "snapshot" || type === "resumed" || event?.type.startsWith("fleet.region_") || isOutdated()) && seesAll()) return load(soon);
 }
 
 async function load(soon) {
+  loadedAt = Date.now();
   try {
-    const { items } = await ask("/moves");
-    closing = items.filter(({ closed }) => closed);
+    ({ items: moves } = await ask("/moves"));
     soon();
   } catch {
     // Retried on the next event.
   }
 }
 
-export function switchedOff({ hands_off: all }, now) {
+export function switchedOff({ hands_off: all, clusters }, now) {
+  const closing = moves.filter(({ closed }) => closed);
   return [
     ...told(all.filter(({ node }) => node === null), PAUSED, "cluster", now),
     ...told(all.filter(({ node }) => node !== null), nodeLook("MAINTENANCE"), "node", now),
     ...closing.slice(0, MOST).map((move) => closed(move, now)),
     closing.length > MOST && h("p", { class: "notice", "data-key": "more closed" }, badge(CLOSED), h("span", null, `${plural(closing.length - MOST, "more evacuation")}.`)),
+    ...incompleteFailbacks(moves, clusters, now),
   ];
 }
 
