@@ -140,3 +140,11 @@ export const ended = (reason) => (/[.!?]$/.test(reason) ? reason : `${reason}.`)
 
 /** Capitalizes a message, unless it starts with one of the given names. */
 export const capitalized = (text, names) => (names.includes(text.split(/[\s:,']/, 1)[0]) ? text : text.charAt(0).toUpperCase() + text.slice(1));
+
+/** Turns an id, such as an event type or an alert kind, into words: node.state_changed becomes "node state changed". */
+export const words = (id) => id.replace(/[._-]/g, " ");
+
+const ISO_TIME = /\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g;
+
+/** Formats the timestamps in a message from the server, which does not know the user's time zone. */
+export const readableTimes = (text) => text?.replace(ISO_TIME, (at) => (Number.isNaN(Date.parse(at)) ? at : stamp(at)));

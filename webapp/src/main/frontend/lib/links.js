@@ -1,5 +1,6 @@
 // Page URLs and the REST client.
 
+import { readableTimes } from "./format.js";
 import { asOf, kept } from "./past.js";
 
 const base = () => document.documentElement.dataset.root ?? "";
@@ -35,8 +36,8 @@ const arrived = (answer) => answer.catch(() => {
 
 export class Refused extends Error {
   constructor(status, problem) {
-    super(problem.detail ?? `The request failed with HTTP status ${status}.`);
+    super(readableTimes(problem.detail) ?? `The request failed with status ${status}. Try again.`);
     this.status = status;
-    this.errors = problem.errors ?? [];
+    this.errors = (problem.errors ?? []).map((error) => ({ ...error, reason: readableTimes(error.reason) }));
   }
 }

@@ -1,7 +1,7 @@
 // Renders an incident's decisions with their rules, votes and blockers.
 
 import { h } from "../lib/dom.js";
-import { bytes, time } from "../lib/format.js";
+import { bytes, readableTimes, time, words } from "../lib/format.js";
 import { icon } from "../lib/icons.js";
 import { mergedEvents } from "../lib/incident-summary.js";
 import { diagnosisLook } from "../lib/words.js";
@@ -20,8 +20,8 @@ function decision(event, now) {
   return h(
     "article",
     { class: "decision", "data-key": event.id, "data-rule": rule ?? event.actor.name },
-    h("header", null, h("code", { class: "rule" }, rule ?? event.actor.name), h("span", { class: "type" }, event.type), h("span", { class: "quiet" }, time(event.at, now, true), event.count > 1 && `, ${event.count} times`)),
-    h("p", null, event.reason),
+    h("header", null, h("code", { class: "rule" }, rule ?? event.actor.name), h("span", { class: "type" }, words(event.type)), h("span", { class: "quiet" }, time(event.at, now, true), event.count > 1 && `, ${event.count} times`)),
+    h("p", null, readableTimes(event.reason)),
     list("Votes", votes, ({ observer, diagnosis }) => [h("b", null, observer), ` reports ${diagnosisLook(diagnosis).word.toLowerCase()}`]),
     list("Blocked by", vetoes, (veto) => (veto.guard ? [h("code", null, veto.guard), ` ${veto.reason}`, veto.override && h("span", { class: "quiet" }, ` ${veto.override}`)] : h("code", null, veto))),
     list("Overridden by the operator", lifted, (veto) => h("code", null, veto.guard ?? veto)),

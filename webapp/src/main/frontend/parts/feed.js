@@ -1,7 +1,7 @@
 // Event feed, newest first.
 
 import { h, showList } from "../lib/dom.js";
-import { calendar, moment, time } from "../lib/format.js";
+import { calendar, moment, readableTimes, time, words } from "../lib/format.js";
 import { clusterPath, incidentPath, regionPath } from "../lib/links.js";
 
 /**
@@ -25,8 +25,8 @@ function entry(event, now, own) {
     "li",
     { class: tone(event), "data-type": event.type },
     time(event.at, now, true),
-    h("span", { class: "what" }, !own && [subject(event.stream), " "], event.reason),
-    event.incident ? h("a", { class: "type", href: incidentPath(event.incident) }, event.type) : h("span", { class: "type" }, event.type),
+    h("span", { class: "what" }, !own && [subject(event.stream), " "], readableTimes(event.reason)),
+    event.incident ? h("a", { class: "type", href: incidentPath(event.incident) }, words(event.type)) : h("span", { class: "type" }, words(event.type)),
   );
 }
 

@@ -1,7 +1,7 @@
 // Readiness findings, with links and SQL to fix them.
 
 import { h } from "../lib/dom.js";
-import { ended, plural } from "../lib/format.js";
+import { ended, plural, readableTimes } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { clusterPath } from "../lib/links.js";
 import { fixFor } from "../lib/situation.js";
@@ -50,7 +50,7 @@ const finding = ({ check, severity, node, dependent, consequence, remedy, statem
   h(
     "li",
     { "data-key": `${check} ${node ?? dependent ?? ""}`, "data-check": check },
-    h("p", null, badge(severityLook(severity, node)), " ", node && !consequence.startsWith(`${node} `) && h("b", null, `${node}: `), consequence),
+    h("p", null, badge(severityLook(severity, node)), " ", node && !consequence.startsWith(`${node} `) && h("b", null, `${node}: `), readableTimes(consequence)),
     h("p", { class: "quiet" }, remedy),
     statement && copyable(statement, node),
     helps,

@@ -1,7 +1,7 @@
 // Re-evaluates an incident's decisions under a different policy, without side effects.
 
 import { h, on, show } from "../lib/dom.js";
-import { clock, plural, utc } from "../lib/format.js";
+import { clock, plural, utc, words } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { ask } from "../lib/links.js";
 import { changes, FIELDS } from "../lib/policy-changes.js";
@@ -48,7 +48,7 @@ export class Redecide {
     } catch (refusal) {
       if (asked !== this.#asked) return;
       const rest = this.#wrong(refusal.errors ?? []);
-      show(out, h("p", { class: "doubt" }, rest.length > 0 ? rest.map(({ field, reason }) => `${field} ${reason}`).join(" ") : refusal.message));
+      show(out, h("p", { class: "doubt" }, rest.length > 0 ? rest.map(({ field, reason }) => `The value of “${words(field)}” ${reason}.`).join(" ") : refusal.message));
     }
   }
 
