@@ -5,7 +5,7 @@ import { Assessment } from "../lib/assessment.js";
 import { h, place, show } from "../lib/dom.js";
 import { ended, moment, plural } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
-import { isOpen } from "../lib/incidents.js";
+import { isOpen, urgentFirst } from "../lib/incidents.js";
 import { ask, clusterPath, path } from "../lib/links.js";
 import { asOf } from "../lib/past.js";
 import { problemsOf } from "../lib/situation.js";
@@ -21,7 +21,7 @@ import { feed } from "../parts/feed.js";
 import { incidentList } from "../parts/incident-list.js";
 import { Jobs } from "../parts/jobs.js";
 import { observers } from "../parts/observers.js";
-import { alertsOf, asked } from "../parts/open-alerts.js";
+import { alertsOf, asked, silencesOf } from "../parts/open-alerts.js";
 import { Past } from "../parts/past.js";
 import { policy } from "../parts/policy.js";
 import { readiness } from "../parts/readiness.js";
@@ -50,7 +50,6 @@ const placeholder = (error) => h("p", { class: "quiet" }, error ?? "Checking …
 const TABS = {
   summary() {
     const appointments = past ? null : new Appointments(place("appointments"), name, soon);
-    startAlerts(asked);
     return ({ cluster, definition, state, now }) => {
       show(place("evidence"), `${cluster.diagnosis.evidence} · since ${moment(cluster.since, now)}`);
       show(place("topology"), topology(cluster, past ? null : now, { definition, actions: nodeActions }));
@@ -95,7 +94,7 @@ const TABS = {
   history() {
     const stored = past ? null : new Past(`cluster:${name}`, soon);
     return ({ state, now }) => {
-      incidentList(place("recent"), state.incidents.filter(({ cluster }) => cluster === name), now, "None of the latest incidents concerns this cluster.");
+      incidentList(place("recent"), urgentFirst(state.incidents.filter(({ cluster }) => cluster === name), now), now, "None of the latest incidents concerns this cluster.");
       feed(place("events"), stored ? stored.merged(state.events) : state.events.filter(({ stream }) => stream === `cluster:${name}`), now, true);
     };
   },
@@ -109,7 +108,7 @@ function draw(state, now) {
   place("not-monitored").hidden = Boolean(cluster);
   if (!cluster) {
     show(place("not-monitored"), past ? "This cluster was not monitored at that time." : "This cluster is no longer monitored.");
-    for (const id of ["badges", "actions"]) show(place(id));
+    for (const id of ["badges", "actions", "silences"]) show(place(id));
     return;
   }
   const first = view === null;
@@ -120,6 +119,7 @@ function draw(state, now) {
   show(place("tags"), tags(cluster.tags));
   show(place("term"), `term ${cluster.term} · ${plural(cluster.nodes.length, "node")}`);
   show(place("actions"), clusterActions(cluster, view.definition?.policy));
+  if (!isFrozen()) show(place("silences"), silencesOf(cluster, now));
   drawTab(view);
   if (!first) return;
   startDialogs(() => view, jobs);
@@ -144,6 +144,7 @@ if (tab === "summary" && ["range", "from", "with"].some((key) => query.has(key))
 
 for (const link of place("tabs").children) link.href = clusterPath(name, link.dataset.tab);
 place("tabs").querySelector("[aria-current=page]").scrollIntoView({ block: "nearest", inline: "center" });
+startAlerts(asked);
 const drawTab = TABS[tab]();
 // Banners would push the verdict off the first screen, and the summary shows the cluster's own incident.
 start({ draw, banners: tab === "summary" && !past ? (state, now) => elsewhere(name, state, now) : banners });

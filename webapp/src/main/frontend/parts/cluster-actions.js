@@ -26,6 +26,7 @@ export function clusterActions(cluster, policy) {
     switchover,
     menu(`Actions for ${name}`, [
       ...others,
+      mayAct() && h("button", { type: "button", class: "button", "data-do": "silence-cluster", "data-key": "silence", value: name }, "Silence alerts …"),
       mayAct() && h("a", { class: "button", href: path(`/simulate?target=${encodeURIComponent(`node:${name}/${primary ?? nodes[0]?.name}`)}`) }, "Simulate …"),
       mayChange() && actionLink(name, { inventory: "/standby", word: "Add a standby" }),
       actionLink(name, { inventory: "", word: "Edit" }),

@@ -3,7 +3,7 @@
 import { h } from "../lib/dom.js";
 import { plural } from "../lib/format.js";
 import { ask } from "../lib/links.js";
-import { one } from "./alerts.js";
+import { one, silenceLine } from "./alerts.js";
 
 /** Open alerts by id. Loaded once, then updated from events. */
 let open = new Map();
@@ -13,8 +13,10 @@ let meanwhile = null;
 let again = false;
 /** The cluster whose alerts the page shows in full; null while it only counts. */
 let own = null;
+let showsSilences = false;
 let changed = () => {};
-let causes = {};
+/** The latest response. Events do not update it. */
+let loaded = { open: [], silences: [] };
 let loadedAt = 0;
 
 const REFRESH_MS = 5000;
@@ -29,7 +31,7 @@ export function heardOfAlerts({ type, event }, past, soon) {
   happened(event);
   soon();
   // Events contain neither the remedy nor the notified channels.
-  return concernsOwn(event) ? load() : undefined;
+  return concernsOwn(event) || (showsSilences && event.type.startsWith("alert.silence")) ? load() : undefined;
 }
 
 function happened({ type, payload }) {
@@ -50,7 +52,7 @@ async function load(past = null) {
   try {
     const answer = await ask(past ? `/alerts?as_of=${encodeURIComponent(past.text)}` : "/alerts");
     open = new Map(answer.open.map((alert) => [alert.id, alert]));
-    causes = answer.covered_by ?? {};
+    loaded = answer;
     meanwhile.forEach(happened);
   } catch {
     // Retried on the next snapshot.
@@ -70,7 +72,14 @@ export function openAlerts() {
 export function alertsOf(cluster, now) {
   own = cluster;
   const all = [...open.values()].filter((alert) => alert.cluster === cluster);
-  return all.length > 0 && h("section", { class: "card", "aria-labelledby": "alerts-title" }, h("h2", { id: "alerts-title" }, plural(all.length, "open alert")), h("ul", { class: "findings" }, all.map((alert) => one(alert, now, causes[alert.id]))));
+  return all.length > 0 && h("section", { class: "card", "aria-labelledby": "alerts-title" }, h("h2", { id: "alerts-title" }, plural(all.length, "open alert")), h("ul", { class: "findings" }, all.map((alert) => one(alert, now, loaded))));
+}
+
+/** Renders a notice for each silence that selects a cluster by its name or tags. */
+export function silencesOf({ name, tags: clusterTags = [] }, now) {
+  showsSilences = true;
+  const selects = ({ clusters = [], tags = [] }) => clusters.length + tags.length > 0 && (clusters.length === 0 || clusters.includes(name)) && (tags.length === 0 || tags.some((tag) => clusterTags.includes(tag)));
+  return loaded.silences.filter(({ matching, ends_at: end }) => selects(matching) && Date.parse(end) > now).map((each) => silenceLine("p", "notice silence", each, now));
 }
 
 /** Data source for the buttons of {@link alertsOf}. */

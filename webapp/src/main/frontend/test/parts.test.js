@@ -82,9 +82,9 @@ test("a finding leads to what helps against it, where that can be done here", ()
 test("an alert acknowledged by another user can be reassigned", () => {
   const alert = (id, by) => ({ id, key: id, severity: "WARNING", summary: "", cluster: null, told: [], acknowledged: by && { by, at: "2026-12-20T03:10:00Z", reason: "mine" } });
   const buttons = (by) => drawn(alerts({ open: [alert("a", by)], ended: [], silences: [] })).with("data-do").map(({ text }) => text);
-  assert.deepEqual(buttons(null), ["Acknowledge", "Silence"]);
-  assert.deepEqual(buttons("bob"), ["Assign to me", "Silence"]);
-  assert.deepEqual(buttons("ann"), ["Silence"]);
+  assert.deepEqual(buttons(null), ["Acknowledge", "Silence …"]);
+  assert.deepEqual(buttons("bob"), ["Assign to me", "Silence …"]);
+  assert.deepEqual(buttons("ann"), ["Silence …"]);
 });
 
 test("an alert shows its remedy and notification times", () => {

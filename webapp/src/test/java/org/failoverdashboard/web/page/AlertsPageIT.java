@@ -192,7 +192,7 @@ final class AlertsPageIT {
     dashboardBrowser.find(alertSelector + " [data-do=acknowledge]").press("Enter");
     assertThat(dashboardBrowser.find(alertSelector)).containsText("You acknowledged this alert at");
     dashboardBrowser.find(alertSelector + " [data-do=silence]").press("Enter");
-    dashboardBrowser.page().keyboard().press("Tab");
+    dashboardBrowser.tabTo("dialog[open] [name=reason]", 2);
     dashboardBrowser.page().keyboard().type("a new host");
     dashboardBrowser.page().keyboard().press("Tab");
     dashboardBrowser.page().keyboard().press("Enter");
