@@ -6,8 +6,8 @@ const EVENTS = 60;
 /** Active incidents are kept beyond this limit. */
 const INCIDENTS = 20;
 
-/** Session events appear only in the audit log. Here they would crowd out cluster events. */
-const told = ({ type }) => !type.startsWith("access.session.");
+/** Sessions and denied requests appear only in the audit log. Here they would crowd out cluster events. */
+const told = ({ type }) => !type.startsWith("access.session.") && type !== "access.denied";
 
 /** Messages omit metrics that have no value. */
 const NO_NUMBERS = { position: null, replayed: null, sent: null, written: null, flushed: null, lag_bytes: null, lag_ms: null, lag_stages: null, lag_analysis: null, wal_bytes_per_second: null, round_trip_ms: null, last_answer_at: null };

@@ -10,7 +10,7 @@ import { isOpen, kindLabel, rpo, urgentFirst } from "../lib/incidents.js";
 import { ask, incidentPath } from "../lib/links.js";
 import { incidentLook, incidentLooks } from "../lib/words.js";
 import { subjectLinks } from "../parts/degradation.js";
-import { load as loadReliability, row as reliabilityRow } from "../parts/reliability.js";
+import { exceededFirst, load as loadReliability, row as reliabilityRow } from "../parts/reliability.js";
 
 const known = new Map();
 let cursor = null;
@@ -76,7 +76,7 @@ async function showReliability() {
   const days = Number(place("span").value);
   try {
     const { clusters, complete } = await loadReliability(days, Date.now());
-    show(place("reliability"), clusters.map((cluster) => reliabilityRow(cluster, days)));
+    show(place("reliability"), exceededFirst(clusters, days).map((cluster) => reliabilityRow(cluster, days)));
     show(place("reliability-note"), note(clusters, complete));
   } catch (refusal) {
     show(place("reliability-note"), refusal.message);

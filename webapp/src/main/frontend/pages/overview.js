@@ -4,10 +4,12 @@ import { isFrozen, soon, start } from "../frame/frame.js";
 import { h, on, place, show, showList } from "../lib/dom.js";
 import { clustersOf, isFleet, linksOf, matching, regionsOf, within } from "../lib/fleet.js";
 import { plural } from "../lib/format.js";
+import { urgentFirst } from "../lib/incidents.js";
 import { installationProblems } from "../lib/installation.js";
 import { ask, path } from "../lib/links.js";
 import { withHealth } from "../lib/network.js";
 import { asOf } from "../lib/past.js";
+import { mayChange } from "../lib/rights.js";
 import { Appointments } from "../parts/appointments.js";
 import { Attention } from "../parts/attention.js";
 import { feed } from "../parts/feed.js";
@@ -94,7 +96,7 @@ function drawDetails(seen, state, now) {
   const { events, incidents } = filter.active ? within(seen, state) : state;
   network?.draw((code) => !filter.active || seen.regions.some(({ region }) => region.code === code), now);
   feed(place("events"), events, now, false, nothing("event", state.events));
-  incidentList(place("recent"), incidents.slice(0, 8), now, nothing("incident", state.incidents));
+  incidentList(place("recent"), urgentFirst(incidents, now).slice(0, 8), now, nothing("incident", state.incidents));
   show(place("observers"), watchers(state, now));
 }
 
@@ -103,7 +105,7 @@ const count = (some, most, word) => (some === most ? plural(most, word) : `${som
 const noRegion = (known) =>
   known > 0
     ? ["No region matches. Reset the filter to see all."]
-    : ["No regions yet. ", h("a", { href: path("/inventory/regions/new") }, "Add a region"), " or ", h("a", { href: path("/inventory/import") }, "import an inventory"), "."];
+    : ["No regions yet. ", mayChange() && [h("a", { href: path("/inventory/regions/new") }, "Add a region"), " or ", h("a", { href: path("/inventory/import") }, "import an inventory"), "."]];
 
 function table(clusters, state) {
   const shown = all ? clusters : clusters.slice(0, FIRST);

@@ -7,7 +7,8 @@ import { plural, time } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { ask, path, subject } from "../lib/links.js";
 import { asOf } from "../lib/past.js";
-import { mayAct } from "../lib/rights.js";
+import { mayAct, mayChange, seesAll } from "../lib/rights.js";
+import { nodeLook } from "../lib/words.js";
 import { watchGroup } from "../parts/group.js";
 import { LinkTable } from "../parts/link-table.js";
 import { current, moveBadge, MoveOrder, movePath, moveTitle } from "../parts/moves.js";
@@ -30,6 +31,8 @@ let moves = null;
 let refused = null;
 let group = null;
 
+const isFailed = ({ node }) => nodeLook(node.state).tone === "failed";
+
 function draw(state, now) {
   const here = regionsOf(state, group).find(({ region }) => region.code === code);
   if (!here) {
@@ -49,7 +52,7 @@ function draw(state, now) {
   show(place("nodes-count"), plural(here.nodes.length, "node"));
   place("nodes-table").hidden = here.nodes.length === 0;
   place("no-nodes").hidden = here.nodes.length > 0;
-  nodes(here.nodes, now);
+  nodes(here.nodes.toSorted((a, b) => isFailed(b) - isFailed(a)), now);
   network?.draw((each) => each === code, now);
   // Sorted once, because the order would change every second.
   if (standing.length !== here.nodes.length) standing = [...here.nodes].sort((a, b) => (b.node.lag_ms ?? 0) - (a.node.lag_ms ?? 0)).map(({ node, cluster }) => ({ cluster: cluster.name, node: node.name }));
@@ -106,7 +109,9 @@ start({ draw });
 if (!asOf()) {
   new WhatIf(`/regions/${encodeURIComponent(code)}/explain`, place("dark"), dark);
   watchGroup((latest) => (group = latest), isFrozen);
+}
+if (!asOf() && seesAll()) {
   askMoves();
   setInterval(() => document.hidden || document.body.classList.contains("frozen") || askMoves(), AGAIN_MS);
 }
-show(place("no-nodes"), "This region has no nodes. ", h("a", { href: path("/inventory") }, "Add one to a cluster"), " in the inventory.");
+show(place("no-nodes"), "This region has no nodes. ", mayChange() && [h("a", { href: path("/inventory") }, "Add one to a cluster"), " in the inventory."]);

@@ -63,12 +63,12 @@ const deed = ({ name }, does, word, key, node) => h("a", { class: "button", href
 /** Acknowledgment state by incident id, kept across renders: empty while pending, otherwise the error. */
 const taking = new Map();
 
-/** Renders who acknowledged the incident, and the Acknowledge button. */
-export function hands({ id, cluster, holder, ended_at: ended }) {
+/** Renders who acknowledged the incident, and the Acknowledge button, which needs a role on all clusters. */
+export function hands({ id, holder, ended_at: ended }) {
   const mine = holder?.by.name === document.documentElement.dataset.me;
   return [
     holder && h("span", { class: "holder", "data-key": "holder" }, h("b", null, mine ? "You" : holder.by.name), " acknowledged"),
-    !ended && !mine && mayAct(cluster) && h("button", { type: "button", class: "button", "data-do": "take", "data-id": id, "data-key": "take", disabled: taking.get(id) === "" }, holder ? "Assign to me" : "Acknowledge"),
+    !ended && !mine && mayAct() && h("button", { type: "button", class: "button", "data-do": "take", "data-id": id, "data-key": "take", disabled: taking.get(id) === "" }, holder ? "Assign to me" : "Acknowledge"),
     !ended && !mine && taking.get(id) && h("span", { class: "doubt", role: "alert", "data-key": "refused" }, taking.get(id)),
   ];
 }

@@ -70,7 +70,8 @@ export class Jobs {
     const operator = mayAct(cluster.name);
     // A finished job stays only for the user who watched it. The history has the others.
     this.#openedAt ??= now;
-    const visible = this.latest.filter(({ state, ended_at: ended }) => !ended || state === "FAILED" || Date.parse(ended) > this.#openedAt);
+    const visible = this.latest.filter(({ state, ended_at: ended }) => !ended || state === "FAILED" || Date.parse(ended) > this.#openedAt)
+      .sort((a, b) => (b.state === "FAILED") - (a.state === "FAILED"));
     show(
       this.#holder,
       this.#error && h("p", { class: "quiet" }, this.#error),

@@ -10,7 +10,12 @@ const DAY_MS = 86_400_000;
 export const load = (days, now) => ask(`/reliability?from=${new Date(now - days * DAY_MS).toISOString()}`);
 
 /** The API's budget covers only the monitored time, which one drill would use up on a new cluster's first day. */
-export const row = (cluster, days) => rowWith(cluster, Math.round(days * DAY_MS * (1 - cluster.objective)) - cluster.downtime_ms);
+const budgetLeft = (cluster, days) => Math.round(days * DAY_MS * (1 - cluster.objective)) - cluster.downtime_ms;
+
+export const row = (cluster, days) => rowWith(cluster, budgetLeft(cluster, days));
+
+/** Sorts the clusters that have exceeded their error budget first, and keeps the order of the others. */
+export const exceededFirst = (clusters, days) => clusters.toSorted((a, b) => Math.min(0, budgetLeft(a, days)) - Math.min(0, budgetLeft(b, days)));
 
 const rowWith = (cluster, budgetLeftMs) =>
   h(

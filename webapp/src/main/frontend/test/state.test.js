@@ -83,7 +83,7 @@ test("only the newest events are kept, the newest first", () => {
 
 test("who signed in hides nothing that happened to clusters", () => {
   const [lost, entered] = [{ id: "1", type: "incident.confirmed" }, { id: "2", type: "access.session.begun" }];
-  const state = after(empty(), { ...snapshot, events: [entered, lost] });
+  const state = after(empty(), { ...snapshot, events: [{ id: "4", type: "access.denied" }, entered, lost] });
   const next = after(state, { type: "event", seq: 8, event: { ...entered, id: "3" } });
   assert.deepEqual(next.events, [lost]);
   assert.equal(next.seq, 8);
