@@ -45,7 +45,7 @@ const row = (incident, now) =>
     { "data-incident": incident.state, "data-id": incident.id, class: isOpen(incident) ? `row-${incidentLook(incident, now).tone}` : null },
     h("th", { scope: "row" }, h("a", { href: incidentPath(incident.id) }, time(incident.started_at, now))),
     h("td", { "data-label": "State" }, h("span", { class: "badges incident-states" }, incidentLooks(incident, now).map((look) => badge(look)))),
-    h("td", { "data-label": "Kind" }, kindLabel(incident)),
+    h("td", { "data-label": "Kind", "data-wide": true }, kindLabel(incident)),
     h("td", { "data-label": "Cluster" }, subjectLinks(incident)),
     h("td", { "data-label": "Primary", "data-wide": true }, change(incident)),
     h("td", { class: "number", "data-label": "Outage" }, millis(outageMs(incident))),

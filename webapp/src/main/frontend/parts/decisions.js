@@ -23,7 +23,7 @@ function decision(event, now) {
     h("header", null, h("code", { class: "rule" }, rule ?? event.actor.name), h("span", { class: "type" }, words(event.type)), h("span", { class: "quiet" }, time(event.at, now, true), event.count > 1 && `, ${event.count} times`)),
     h("p", null, readableTimes(event.reason)),
     list("Votes", votes, ({ observer, diagnosis }) => [h("b", null, observer), ` reports ${diagnosisLook(diagnosis).word.toLowerCase()}`]),
-    list("Blocked by", vetoes, (veto) => (veto.guard ? [h("code", null, veto.guard), ` ${veto.reason}`, veto.override && h("span", { class: "quiet" }, ` ${veto.override}`)] : h("code", null, veto))),
+    list("Blocked by", vetoes, (veto) => (veto.guard ? [h("code", null, veto.guard), ` ${veto.reason}`, veto.override && h("span", { class: "quiet" }, `; ${veto.override}`)] : h("code", null, veto))),
     list("Overridden by the operator", lifted, (veto) => h("code", null, veto.guard ?? veto)),
     list("Candidates", candidates, candidate),
     loss && h("p", { class: "quiet" }, `Data loss: ${loss}`, lossBytes > 0 && ` (${bytes(lossBytes)})`),

@@ -56,10 +56,14 @@ const finding = ({ check, severity, node, dependent, consequence, remedy, statem
     helps,
   );
 
-/** All clusters, most urgent first. */
+/** The verdicts of clusters that have lost their primary or are replacing it, most urgent first. */
+const OUTAGES = ["ACTION_REQUIRED", "UNCONFIRMED", "WAITING", "IN_PROGRESS"];
+const urgency = ({ verdict: { state } }) => (OUTAGES.includes(state) ? OUTAGES.indexOf(state) : OUTAGES.length);
+
+/** All clusters, most urgent first. The server sorts them only by their findings. */
 export const fleet = ({ items, sentence }) => [
   h("p", { class: "sentence", "data-key": "sentence", role: "status" }, sentence),
-  ...items.map((item) =>
+  ...items.toSorted((a, b) => urgency(a) - urgency(b)).map((item) =>
     h(
       "details",
       { "data-key": item.cluster, "data-cluster": item.cluster, class: "card" },

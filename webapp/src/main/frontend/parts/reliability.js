@@ -22,7 +22,7 @@ const rowWith = (cluster, budgetLeftMs) =>
     "tr",
     { "data-cluster": cluster.cluster, class: budgetLeftMs < 0 ? "row-failed" : null },
     h("th", { scope: "row" }, h("a", { href: clusterPath(cluster.cluster) }, cluster.cluster)),
-    h("td", { class: "number", "data-label": "Availability" }, availability(cluster)),
+    h("td", { class: "number", "data-label": "Availability", "data-wide": true }, h("div", null, availability(cluster))),
     h("td", { class: "number", "data-label": "Write downtime" }, duration(cluster.downtime_ms)),
     h("td", { class: "number", "data-label": "Error budget left" }, budgetLeftMs < 0 ? `exceeded by ${duration(-budgetLeftMs)}` : duration(budgetLeftMs)),
     h("td", { class: "number", "data-label": "Incidents" }, String(cluster.incidents)),

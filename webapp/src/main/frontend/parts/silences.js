@@ -118,13 +118,15 @@ export class FilteredSilence extends Silence {
   }
 
   scope(choices) {
-    const chosen = ["clusters", ...FILTERS.map(([name]) => name)].map((name) => [name, [this.value(name)]]).filter(([, [value]]) => value !== "" && value !== ALL_CLUSTERS);
+    // An alert about another subject belongs to no cluster.
+    const filters = FILTERS.filter(([name]) => name !== "subjects" || this.value("clusters") === ALL_CLUSTERS);
+    const chosen = ["clusters", ...filters.map(([name]) => name)].map((name) => [name, [this.value(name)]]).filter(([, [value]]) => value !== "" && value !== ALL_CLUSTERS);
     return {
       title: "New silence",
       matching: this.value("clusters") === "" ? null : Object.fromEntries(chosen),
       fields: [
         choice("new-silence", "clusters", "Cluster", [["", "Choose …"], [ALL_CLUSTERS, "Any cluster or none"], ...choices.clusters.map((name) => [name, name])]),
-        ...FILTERS.map(([name, label, any, text]) => choice("new-silence", name, label, [["", any], ...choices[name].map((value) => [value, text(value)])])),
+        ...filters.map(([name, label, any, text]) => choice("new-silence", name, label, [["", any], ...choices[name].map((value) => [value, text(value)])])),
       ],
     };
   }

@@ -92,7 +92,7 @@ const risk = ({ bytes_at_risk: atRisk, loss_excluded: excluded, loss }) =>
 const takes = ({ duration_ms: ms, reason }) =>
   h("div", null, h("dt", null, "Estimated duration"), h("dd", null, ms === null ? "unknown" : duration(ms)), h("dd", { class: "quiet" }, reason));
 
-export const veto = ({ guard, reason, override }) => [h("code", null, guard), ` ${reason}`, override && h("span", { class: "quiet" }, ` ${override}`)];
+export const veto = ({ guard, reason, override }) => [h("code", null, guard), ` ${reason}`, override && h("span", { class: "quiet" }, `; ${override}`)];
 
 export const table = (label, columns, rows) =>
   h(

@@ -6,7 +6,7 @@ import { alerts } from "../parts/alerts.js";
 import { acts, banners, choices } from "../parts/banners.js";
 import { troubles } from "../parts/node-table.js";
 import { alertsOf, heardOfAlerts, openAlerts } from "../parts/open-alerts.js";
-import { readiness } from "../parts/readiness.js";
+import { fleet, readiness } from "../parts/readiness.js";
 import { remedies } from "../parts/remedies.js";
 import { heardOfRegions, switchedOff } from "../parts/switched-off.js";
 
@@ -18,6 +18,11 @@ test("remedies start stopped standbys and end maintenance", () => {
   const told = drawn(remedies({ acts: ["START_STANDBY"] }, { primary: "one", nodes }));
   assert.deepEqual(told.text.match(/Start \w+/g), ["Start two"]);
   assert.deepEqual(told.with("data-node").map(({ attributes, text }) => [attributes["data-node"], text]), [["three", "End maintenance …"]]);
+});
+
+test("readiness lists a cluster with an outage before one that is only not ready", () => {
+  const items = [["catalog", "NOT_READY"], ["crm", "READY"], ["orders", "ACTION_REQUIRED"]].map(([cluster, state]) => ({ cluster, verdict: { state, reason: "" }, findings: [] }));
+  assert.deepEqual(drawn(fleet({ items, sentence: "" })).with("data-cluster").map(({ attributes }) => attributes["data-cluster"]), ["orders", "catalog", "crm"]);
 });
 
 test("why a node is in trouble is said in words", () => {

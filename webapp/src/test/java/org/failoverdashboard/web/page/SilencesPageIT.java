@@ -64,10 +64,14 @@ final class SilencesPageIT extends BrowserTestBase {
     submitReason(dialog, "new racks");
     assertThat(dialog.getByText("Choose a cluster, or")).isVisible();
 
+    dialog.locator("[name=clusters]").selectOption("catalog");
+    assertThat(dialog).containsText("all alerts of catalog");
+    assertThat(dialog.locator("[name=subjects]")).hasCount(0);
+    dialog.locator("[name=clusters]").selectOption("*");
+
     String instance = client.get("/api/v1/status").at("/observers/0/name").asText();
     Map<String, String> filters =
         Map.of(
-            "clusters", "catalog",
             "severities", "WARNING",
             "kinds", "lag",
             "regions", "us-west-2",
@@ -82,11 +86,10 @@ final class SilencesPageIT extends BrowserTestBase {
     dialog.locator("[name=lasts]").selectOption("240");
     dialog.locator("[type=submit]").click();
 
-    assertThat(page.locator("[data-silence]")).containsText("warnings of catalog");
+    assertThat(page.locator("[data-silence]")).containsText("about observer " + instance);
     JsonNode silence = client.get(SILENCES).at("/items/0");
-    filters.forEach(
-        (name, value) ->
-            assertThat(silence.path("matching").path(name).path(0).asText()).isEqualTo(value));
+    filters.forEach((name, value) ->
+        assertThat(silence.path("matching").path(name).path(0).asText()).isEqualTo(value));
     assertThat(
             Duration.between(
                 Instant.parse(silence.path("begins_at").asText()),

@@ -28,10 +28,9 @@ public final class SilenceMatcher {
     return longest.stream()
         .flatMap(Optional::stream)
         .min(BY_END)
-        .map(
-            silence ->
-                new SilencedAlert(
-                    silence.endsAt().equals(Instant.MAX) ? null : silence.endsAt(),
-                    !NotificationPlanner.isUserCreated(silence)));
+        .map(silence ->
+            new SilencedAlert(
+                silence.endsAt().equals(Instant.MAX) ? null : silence.endsAt(),
+                !NotificationPlanner.isUserCreated(silence)));
   }
 }
