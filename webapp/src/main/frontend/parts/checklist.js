@@ -1,7 +1,7 @@
 // The production checklist, as `failover check` prints it.
 
 import { h } from "../lib/dom.js";
-import { capitalized, readableTimes, words } from "../lib/format.js";
+import { readableTimes, words } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 
 const OPEN = { word: "Open", icon: "warning", tone: "warning" };
@@ -22,6 +22,6 @@ const list = (items, key) =>
   h("ul", { class: "findings", "data-key": key }, items.slice(0, MAX_LISTED).map(row), items.length > MAX_LISTED && h("li", null, "Run ", h("code", null, "failover check"), ` to see all ${items.length}.`));
 
 function row({ id, cluster, done, finding, fix }) {
-  const name = cluster ? `${cluster}, ${words(id)}` : capitalized(words(id), []);
+  const name = cluster ? `${cluster}, ${words(id)}` : words(id);
   return h("li", { "data-key": name }, h("p", null, badge(done ? DONE : OPEN), " ", h("b", null, `${name}: `), readableTimes(finding)), fix && h("p", { class: "quiet" }, fix));
 }
