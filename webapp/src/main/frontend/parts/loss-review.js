@@ -7,7 +7,7 @@ import { mayAct } from "../lib/rights.js";
 
 /** Renders the review, or the form while one is due. */
 export function lossReview(incident, now) {
-  const { id, cluster, loss_unreviewed: due, loss_review: review } = incident;
+  const { id, loss_unreviewed: due, loss_review: review } = incident;
   const card = place("loss-review");
   const wasHidden = card.hidden;
   card.hidden = !due && !review;
@@ -16,7 +16,7 @@ export function lossReview(incident, now) {
   const form = place("loss-review-form");
   form.dataset.id = id;
   // Keeps an unsent note visible if another user reviews first.
-  form.hidden = !mayAct(cluster) || (!due && place("loss-review-note").value === "");
+  form.hidden = !mayAct() || (!due && place("loss-review-note").value === "");
   show(place("loss-review-status"), review ? completed(review, now) : pending(incident));
   // The browser could not scroll to the anchor while the card was hidden.
   if (wasHidden && location.hash === "#loss-review") card.scrollIntoView({ block: "nearest" });
@@ -25,13 +25,13 @@ export function lossReview(incident, now) {
 const completed = ({ by, at, note }, now) =>
   h("blockquote", { class: "note" }, h("p", null, note), h("footer", { class: "quiet" }, `Reviewed by ${by.name}, `, time(at, now, true)));
 
-const pending = ({ cluster, new_primary: primary, rpo_bytes: missing, lost_transactions: transactions }) =>
+const pending = ({ new_primary: primary, rpo_bytes: missing, lost_transactions: transactions }) =>
   h("p", null,
     h("b", null, "Acknowledged commits may have been lost. "),
     transactions > 0 ? `${primary} lacks at least ${plural(transactions, "transaction")} of the former primary. `
       : missing > 0 ? `${primary} lacked at least ${bytes(missing)} of WAL when it was promoted. ` : `It could not be verified that ${primary} had all of them when it was promoted. `,
     place("lost").hidden ? "Check your application's latest writes. " : ["Check the ", h("a", { href: "#lost" }, "lost transactions"), ". "],
-    !mayAct(cluster) && "An operator or admin must review the loss.");
+    !mayAct() && "An operator or admin must review the loss.");
 
 on("submit", "#loss-review-form", async (form, event) => {
   event.preventDefault();

@@ -99,8 +99,8 @@ public class LabDrillService {
     }
     if (!loss.needAction().isEmpty()) {
       return Optional.of(
-          "If %s fails, these clusters need an operator: %s. See GET /api/v1/regions/%s/explain."
-              .formatted(region, String.join(", ", loss.needAction()), region));
+          "If %s fails, these clusters need an operator: %s. The page of the region explains why."
+              .formatted(region, String.join(", ", loss.needAction())));
     }
     return predictions.stream()
         .filter(FailoverPrediction::losesPrimary)

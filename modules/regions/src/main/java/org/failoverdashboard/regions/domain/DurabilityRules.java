@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Refuses the edits that would stop commits, or weaken the synchronous goal without saying so. */
 final class DurabilityRules {
   private static final String TURN_OFF =
-      "turn synchronous replication off with Restore previous settings (DELETE"
-          + " /api/v1/clusters/%s/synchronous-replication)";
+      "turn synchronous replication off with Restore previous settings on the inventory page of %s";
 
   private final ClusterChange change;
   private final DeclaredCluster before;
