@@ -135,7 +135,7 @@ public class PermissionHolders implements SwitchoverPermission {
   }
 
   /** Returns a warning for each group with a grant on an unknown, possibly misspelled cluster. */
-  public List<String> groupsWithoutClusters() {
+  private List<String> groupsWithoutClusters() {
     return ROLE_MAPPING_VARIABLES.stream()
         .flatMap(variable ->
             groupHoldersFrom(variable)
@@ -144,6 +144,28 @@ public class PermissionHolders implements SwitchoverPermission {
                     "%s, group %s: %s"
                         .formatted(variable, group.name(), unknownClusterWarning(group.grants()))))
         .toList();
+  }
+
+  /** Returns warnings about permissions on unknown clusters, and about keys that have none. */
+  public List<String> reviewWarnings() {
+    List<String> warnings = new ArrayList<>(groupsWithoutClusters());
+    for (User user : userService.all()) {
+      String warning = unknownClusterWarning(user.grants());
+      // The warning about the group covers the users of an identity provider.
+      if (!warning.isEmpty() && user.provider() == null) {
+        warnings.add("User " + user.name() + ": " + warning);
+      }
+    }
+    for (ApiKey key : keys.all()) {
+      String warning =
+          key.grants().isEmpty()
+              ? "It has no permissions. Revoke it."
+              : unknownClusterWarning(key.grants());
+      if (!warning.isEmpty()) {
+        warnings.add("API key " + key.name() + ": " + warning);
+      }
+    }
+    return warnings;
   }
 
   private static Stream<Holder> groupHolders(String mappingText) {

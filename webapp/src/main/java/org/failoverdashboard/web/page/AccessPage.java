@@ -15,7 +15,6 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.PermissionHolders;
-import org.jspecify.annotations.Nullable;
 
 /** Backing bean of the user list and the access review. */
 @Named
@@ -32,7 +31,6 @@ public class AccessPage {
   }
 
   @Inject private UserService userService;
-  @Inject private DisplayFormat displayFormat;
   @Inject private PermissionHolders holders;
   @Inject private Inventory inventory;
   @Inject private Time time;
@@ -43,7 +41,8 @@ public class AccessPage {
 
   /** Returns the action selected for the access review, or an empty string. */
   public String getDeed() {
-    return InventoryPage.requestParameter("could");
+    String action = InventoryPage.requestParameter("could");
+    return ACTION_LABELS.containsKey(action) ? action : "";
   }
 
   public List<String> getDeeds() {
@@ -73,9 +72,9 @@ public class AccessPage {
         .toList();
   }
 
-  /** Returns warnings about group permissions that refer to unknown clusters. */
+  /** Returns warnings about permissions that have no effect. */
   public List<String> getMistakes() {
-    return holders.groupsWithoutClusters();
+    return holders.reviewWarnings();
   }
 
   /** Describes the status of a user's account. */
@@ -89,15 +88,17 @@ public class AccessPage {
     if (user.provider() != null) {
       return "managed by " + user.provider();
     }
-    return user.mustChange() ? temporaryPasswordStatus(user.passwordEndsAt()) : "active";
+    if (!user.mustChange()) {
+      return "active";
+    }
+    return user.passwordEndsAt() == null || hasPasswordDeadline(user)
+        ? "must change password"
+        : "temporary password expired: set a new one";
   }
 
-  private String temporaryPasswordStatus(@Nullable Instant expiresAt) {
-    if (expiresAt == null) {
-      return "must change password";
-    }
-    return time.now().isBefore(expiresAt)
-        ? "must change password by " + displayFormat.utc(expiresAt)
-        : "temporary password expired: set a new one";
+  /** Returns whether the user can still change a temporary password that will expire. */
+  public boolean hasPasswordDeadline(User user) {
+    Instant expiresAt = user.passwordEndsAt();
+    return !user.disabled() && expiresAt != null && time.now().isBefore(expiresAt);
   }
 }

@@ -74,6 +74,14 @@ public class ApiKeyEntity {
     return name;
   }
 
+  List<RoleGrant> grants() {
+    return RoleGrant.parseAll(grants);
+  }
+
+  void assignGrants(List<RoleGrant> newGrants) {
+    grants = RoleGrant.formatAll(newGrants);
+  }
+
   /**
    * @param oldSecretExpiry when the current secret expires
    */
@@ -86,7 +94,7 @@ public class ApiKeyEntity {
   }
 
   ApiKeyAccount toAccount() {
-    List<RoleGrant> parsedGrants = RoleGrant.parseAll(grants);
+    List<RoleGrant> parsedGrants = grants();
     ApiKeyAccount.Secret previous =
         previousPrefix == null || previousHash == null || previousUntil == null
             ? null

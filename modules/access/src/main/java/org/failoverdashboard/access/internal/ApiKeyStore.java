@@ -7,6 +7,7 @@ import jakarta.persistence.LockModeType;
 import jakarta.persistence.PersistenceContext;
 import jakarta.transaction.Transactional;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.UUID;
 import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.domain.ApiKeyAccount;
 import org.failoverdashboard.access.domain.ApiKeySecret;
+import org.failoverdashboard.access.domain.GrantRemoval;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
@@ -28,11 +30,7 @@ public class ApiKeyStore {
   @Inject private AccessEventRecorder events;
 
   List<ApiKeyAccount> findAll() {
-    return entityManager
-        .createQuery("select k from ApiKeyEntity k order by k.name", ApiKeyEntity.class)
-        .getResultStream()
-        .map(ApiKeyEntity::toAccount)
-        .toList();
+    return findAllRows().stream().map(ApiKeyEntity::toAccount).toList();
   }
 
   /**
@@ -64,6 +62,27 @@ public class ApiKeyStore {
     ApiKeyEntity key = lockKey(id);
     entityManager.remove(key);
     recordEvent("access.key.revoked", "revoked", key, actor);
+  }
+
+  /** Removes the grants on these clusters. A key that has none left is kept. */
+  List<GrantRemoval> removeGrantsOn(List<String> clusters) {
+    List<GrantRemoval> removals = new ArrayList<>();
+    for (ApiKeyEntity entity : findAllRows()) {
+      if (!GrantRemoval.of(entity.name(), entity.grants(), clusters).removed().isEmpty()) {
+        // A concurrent rotation would otherwise fail the deletion.
+        entityManager.refresh(entity, LockModeType.PESSIMISTIC_WRITE);
+        GrantRemoval removal = GrantRemoval.of(entity.name(), entity.grants(), clusters);
+        entity.assignGrants(removal.kept());
+        removals.add(removal);
+      }
+    }
+    return removals;
+  }
+
+  private List<ApiKeyEntity> findAllRows() {
+    return entityManager
+        .createQuery("select k from ApiKeyEntity k order by k.name", ApiKeyEntity.class)
+        .getResultList();
   }
 
   private ApiKeyEntity lockKey(UUID id) {

@@ -92,6 +92,10 @@ public class UserEntity {
     return name;
   }
 
+  List<RoleGrant> grants() {
+    return RoleGrant.parseAll(grants);
+  }
+
   final void assignGrants(List<RoleGrant> newGrants) {
     grants = RoleGrant.formatAll(newGrants);
   }
@@ -130,7 +134,7 @@ public class UserEntity {
     return new UserAccount(
         name,
         passwordHash,
-        RoleGrant.parseAll(grants),
+        grants(),
         mustChange,
         disabled,
         false,

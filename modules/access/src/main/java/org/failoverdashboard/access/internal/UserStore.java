@@ -2,15 +2,18 @@ package org.failoverdashboard.access.internal;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.LockModeType;
 import jakarta.persistence.PersistenceContext;
 import jakarta.transaction.Transactional;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.failoverdashboard.access.api.ExternalUser;
+import org.failoverdashboard.access.domain.GrantRemoval;
 import org.failoverdashboard.access.domain.UserAccount;
 import org.failoverdashboard.access.domain.UserAccounts;
 import org.failoverdashboard.access.domain.UserAccounts.AdminAvailability;
@@ -86,6 +89,22 @@ public class UserStore {
               + " user an admin and have them change their temporary password");
     }
     eventRecorder.run();
+  }
+
+  /** Removes the grants on these clusters. Sessions continue with the other grants. */
+  List<GrantRemoval> removeGrantsOn(List<String> clusters) {
+    acquireAdvisoryLock();
+    List<GrantRemoval> removals = new ArrayList<>();
+    for (UserEntity entity : findAllRows()) {
+      if (!GrantRemoval.of(entity.name(), entity.grants(), clusters).removed().isEmpty()) {
+        // A concurrent sign-in would otherwise fail the deletion.
+        entityManager.refresh(entity, LockModeType.PESSIMISTIC_WRITE);
+        GrantRemoval removal = GrantRemoval.of(entity.name(), entity.grants(), clusters);
+        entity.assignGrants(removal.kept());
+        removals.add(removal);
+      }
+    }
+    return removals;
   }
 
   /** The result of registering an external user, with the user's local name. */

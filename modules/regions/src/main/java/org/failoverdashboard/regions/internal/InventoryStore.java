@@ -1,6 +1,7 @@
 package org.failoverdashboard.regions.internal;
 
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
 import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceContext;
@@ -24,6 +25,7 @@ import org.failoverdashboard.regions.api.edits.InventoryEdit.Import;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
+import org.failoverdashboard.regions.api.edits.InventoryEditor.ClustersDeleted;
 import org.failoverdashboard.regions.api.edits.RunningOperation;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -77,6 +79,7 @@ public class InventoryStore implements MemoryInventory.Source {
   @Inject private IdGenerator idGenerator;
   @Inject private Time time;
   @Inject private ClusterActivity activity;
+  @Inject private Event<ClustersDeleted> deletions;
 
   @Inject
   @Setting.Value(Setting.GROUP_STATUS)
@@ -211,6 +214,7 @@ public class InventoryStore implements MemoryInventory.Source {
       appendEvents(newEvents);
     }
     rows.write(draft);
+    announceDeletions(draft, actor);
     if (edit instanceof Import(_, _, ImportSection section) && section != null) {
       entityManager.unwrap(Session.class).doWork(connection -> section.write(connection, actor));
     }
@@ -219,6 +223,17 @@ public class InventoryStore implements MemoryInventory.Source {
     }
     if (!eventsFirst) {
       appendEvents(newEvents);
+    }
+  }
+
+  private void announceDeletions(InventoryDraft draft, Actor actor) {
+    List<String> names =
+        ClusterChange.of(draft).stream()
+            .filter(change -> change.after() == null)
+            .map(ClusterChange::name)
+            .toList();
+    if (!names.isEmpty()) {
+      deletions.fire(new ClustersDeleted(names, actor));
     }
   }
 

@@ -55,4 +55,10 @@ public interface InventoryEditor {
    * reported to the user. For an expired pause, it is fired after the change.
    */
   record PauseRequested(Cluster cluster, boolean paused) {}
+
+  /**
+   * Fired in the transaction that deletes clusters, before it takes the lock of the event store. A
+   * listener's writes commit with the deletion, and its exception cancels it.
+   */
+  record ClustersDeleted(List<String> names, Actor actor) {}
 }
