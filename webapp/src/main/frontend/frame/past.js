@@ -6,6 +6,7 @@ import { badge } from "../lib/icons.js";
 import { ask } from "../lib/links.js";
 import { written } from "../lib/past.js";
 import { setting } from "../lib/settings.js";
+import { readable, zoneName } from "./times.js";
 
 /** Replaces the live connection with a single request for the historical state. */
 export class PastLink {
@@ -22,7 +23,7 @@ export class PastLink {
     ask(`/status?as_of=${encodeURIComponent(past.text)}`).then(
       (picture) => heard({ type: "snapshot", epoch: "past", seq: 0, at: new Date(past.ms).toISOString(), ...picture }),
       (refusal) => {
-        this.problem = [refusal.message, ...refusal.errors.map(({ reason }) => `The time ${reason}.`)].join(" ");
+        this.problem = refusal.errors.map(({ reason }) => `The time ${reason}.`).join(" ") || refusal.message;
         changed();
       },
     );
@@ -42,14 +43,14 @@ export function pastNotice(past, link) {
       { class: "notice past-notice", "data-key": "past", id: "past-notice" },
       badge({ word: "Historical view", icon: "stale", tone: "stale" }),
       link.problem
-        ? h("span", { role: "alert" }, link.problem)
+        ? h("span", { role: "alert" }, readable(link.problem))
         : h("span", null, "As of ", h("b", null, h("time", { datetime: past.text }, utc(past.ms))), `, ${moment(past.ms, Date.now(), true)} ${where()}. This view is read-only.`),
       h("a", { href: back, "data-do": "now" }, "Back to live view"),
     ),
   ];
 }
 
-const where = () => (setting("zone") === "utc" ? "in UTC" : `in ${Intl.DateTimeFormat().resolvedOptions().timeZone}`);
+const where = () => `in ${zoneName()}`;
 
 /** Sets up the time picker and keeps the selected time in breadcrumb links. */
 export function startPast(past) {

@@ -32,11 +32,7 @@ final class AccessDeniedResponses {
    * @param advice which role to request, and from whom
    */
   static Problem forbidden(String advice) {
-    return Problem.of(
-        "forbidden",
-        403,
-        "Not allowed",
-        "Your roles do not allow this. GET /api/v1/me lists your roles. " + advice);
+    return Problem.of("forbidden", 403, "Not allowed", "Your roles do not allow this. " + advice);
   }
 
   /** Shows the not-found page for a cluster that the user may not see. */

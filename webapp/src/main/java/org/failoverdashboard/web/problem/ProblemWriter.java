@@ -6,13 +6,14 @@ import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import org.failoverdashboard.web.security.PageType;
 
 /** Writes problem responses from servlets and filters, outside JAX-RS. */
 @ApplicationScoped
 public class ProblemWriter {
   @Inject private ObjectMapper jsonMapper;
 
-  /** Sends an HTML page to browsers and a problem document to other clients. */
+  /** Refuses a request for a page. Any client that accepts HTML gets a page. */
   public void writeNegotiated(
       Problem problem, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
@@ -25,9 +26,13 @@ public class ProblemWriter {
     }
   }
 
-  /** Ends the response with the problem as a document. */
+  /** Ends the response with a problem document, or with a page if a browser would show it. */
   public void write(Problem problem, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
+    if (PageType.isNavigation(request)) {
+      PlainPage.renderProblem(problem, request, response);
+      return;
+    }
     byte[] body = jsonMapper.writeValueAsBytes(problem.at(request.getRequestURI()));
     response.setStatus(problem.status());
     writeBody(Problem.MEDIA_TYPE, body, response);

@@ -79,6 +79,16 @@ public enum PageType {
     return isPage(path) || acceptsHtml(request) ? FACES : NONE;
   }
 
+  /**
+   * Returns whether a browser will show or download the response. Browsers send {@code
+   * Sec-Fetch-Mode} only to secure origins. {@code text/html} proves nothing, because some HTTP
+   * libraries accept it by default.
+   */
+  public static boolean isNavigation(HttpServletRequest request) {
+    return "navigate".equals(request.getHeader("Sec-Fetch-Mode"))
+        || ("1".equals(request.getHeader("Upgrade-Insecure-Requests")) && acceptsHtml(request));
+  }
+
   private static boolean isPage(String path) {
     return path.isEmpty()
         || path.equals("/")

@@ -212,6 +212,7 @@ final class HistoricalViewIT {
     browser().find("#past-moment").fill("2001-01-01T00:00:01");
     browser().find("#past [type=submit]").click();
     assertThat(browser().find("#past-notice")).containsText("is before the stored history");
+    assertThat(browser().find("#past-notice time")).hasCount(1);
     assertThat(browser().violations()).isEmpty();
     browser().open("/?at=yesterday");
     assertThat(browser().find("#past-notice")).containsText("must be a time");
