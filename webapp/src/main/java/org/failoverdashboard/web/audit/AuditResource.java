@@ -3,6 +3,7 @@ package org.failoverdashboard.web.audit;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
@@ -10,6 +11,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.WebApplicationException;
+import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.StreamingOutput;
@@ -30,6 +32,7 @@ import org.failoverdashboard.history.api.audit.AuditCursor;
 import org.failoverdashboard.history.api.audit.AuditLog;
 import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.web.access.Caller;
+import org.failoverdashboard.web.rest.Csv;
 import org.failoverdashboard.web.rest.EventItem;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
@@ -76,7 +79,9 @@ public class AuditResource {
   public Response export(
       @BeanParam AuditParameters filter,
       @Parameter(description = "csv or jsonl") @QueryParam("format") @DefaultValue("csv")
-          String format) {
+          String format,
+      @Parameter(description = Csv.BOM_DESCRIPTION) @QueryParam("bom") @Nullable Boolean bom,
+      @Context HttpServletRequest request) {
     AuditQuery query = filter.buildQuery(caller.auditableClusters());
     AuditFormat auditFormat =
         AuditFormat.fromName(format)
@@ -84,7 +89,8 @@ public class AuditResource {
                 () -> new InvalidInputException("format", "must be csv or jsonl, was " + format));
     // What cannot be read at all is said before the first byte.
     auditLog.page(query, null, 1);
-    StreamingOutput exportOutput = out -> writeExport(query, auditFormat, out);
+    String prefix = auditFormat == AuditFormat.CSV ? Csv.byteOrderMark(bom, request) : "";
+    StreamingOutput exportOutput = out -> writeExport(query, auditFormat, prefix, out);
     return Response.ok(exportOutput, auditFormat.mediaType())
         .header(
             "Content-Disposition",
@@ -92,14 +98,17 @@ public class AuditResource {
         .build();
   }
 
-  private void writeExport(AuditQuery query, AuditFormat auditFormat, OutputStream out)
+  private void writeExport(
+      AuditQuery query, AuditFormat auditFormat, String prefix, OutputStream out)
       throws IOException {
     if (!EXPORT_PERMITS.tryAcquire()) {
-      throw new WebApplicationException(Response.Status.SERVICE_UNAVAILABLE);
+      throw new WebApplicationException(
+          "Too many exports are running. Try again when one has finished.",
+          Response.Status.SERVICE_UNAVAILABLE);
     }
     try {
       Writer writer = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
-      writer.write(auditFormat.header());
+      writer.write(prefix + auditFormat.header());
       auditLog.<IOException>forEach(
           query, event -> writer.write(auditFormat.line(EventItem.of(event), jsonMapper)));
       writer.flush();
@@ -121,22 +130,29 @@ public class AuditResource {
     @Nullable String object;
 
     @QueryParam("from")
-    @Parameter(description = "Start time (inclusive), such as 2026-11-24T12:00:00Z")
+    @Parameter(description = "Start time (inclusive) or date, such as 2026-11-24T12:00:00Z")
     @Nullable String from;
 
     @QueryParam("to")
-    @Parameter(description = "End time (exclusive)")
+    @Parameter(description = "End time (exclusive), or the last date to include")
     @Nullable String to;
 
     @QueryParam("text")
     @Parameter(description = "Words or word prefixes that must all occur in the event")
     @Nullable String text;
 
+    @QueryParam("zone")
+    @Parameter(
+        description =
+            "The time zone of dates and of times without an offset, such as Europe/Berlin."
+                + " Default: UTC")
+    @Nullable String zone;
+
     /**
      * @param auditableClusters only of these clusters
      */
     AuditQuery buildQuery(VisibleClusters auditableClusters) {
-      return new AuditFilter(actor, object, from, to, text).query(auditableClusters);
+      return new AuditFilter(actor, object, from, to, text, zone).query(auditableClusters);
     }
   }
 }

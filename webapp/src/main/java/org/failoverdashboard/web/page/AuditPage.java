@@ -2,9 +2,11 @@ package org.failoverdashboard.web.page;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.RequestScoped;
+import jakarta.faces.context.ExternalContext;
 import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 @Named
 @RequestScoped
 public class AuditPage {
-  private static final List<String> FILTER_NAMES = List.of("actor", "object", "from", "to", "text");
+  private static final List<String> FILTER_NAMES =
+      List.of("actor", "object", "from", "to", "text", "zone");
   private static final int PAGE_SIZE = 100;
 
   @Inject private AuditLog auditLog;
@@ -60,7 +63,8 @@ public class AuditPage {
         filterValues.get("object"),
         filterValues.get("from"),
         filterValues.get("to"),
-        filterValues.get("text"));
+        filterValues.get("text"),
+        filterValues.get("zone"));
   }
 
   private static @Nullable AuditCursor parseCursor(String cursor) {
@@ -77,6 +81,24 @@ public class AuditPage {
     events.addAll(page.subList(0, Math.min(PAGE_SIZE, page.size())));
     if (page.size() > PAGE_SIZE) {
       next = AuditCursor.of(events.getLast()).toString();
+    }
+  }
+
+  /** Starts the export that the form asked for. With an invalid filter, the page shows why. */
+  public void redirectToExport() throws IOException {
+    FacesContext faces = FacesContext.getCurrentInstance();
+    ExternalContext context = faces.getExternalContext();
+    String format = context.getRequestParameterMap().getOrDefault("export", "");
+    if (!format.isEmpty()
+        && !faces.isPostback()
+        && errors.isEmpty()
+        && unavailableMessage.isEmpty()) {
+      context.redirect(
+          "%s/api/v1/audit/export?format=%s%s"
+              .formatted(
+                  context.getRequestContextPath(),
+                  urlEncode(format),
+                  getQuery().isEmpty() ? "" : "&" + getQuery()));
     }
   }
 

@@ -44,7 +44,20 @@ public class DisplayFormat {
           Map.entry("QUIESCE", "Stop writes"),
           Map.entry("RESTORE", "Reattach"),
           Map.entry("RELEASE", "Resume writes"),
-          Map.entry("PUBLISH", "Update routing"));
+          Map.entry("PUBLISH", "Update routing"),
+          Map.entry("access.origin.foreign", "Cross-site request rejected"),
+          Map.entry("access.password.locked-out", "Sign-in throttled"),
+          Map.entry("access.password.wrong", "Sign-in failed"),
+          Map.entry("access.person.arrived", "First sign-in"),
+          Map.entry("access.person.regrouped", "User permissions changed"),
+          Map.entry("access.session.begun", "Session started"),
+          Map.entry("cluster.switchover_called_off", "Scheduled switchover canceled"),
+          Map.entry("cluster.switchover_set", "Switchover scheduled"),
+          Map.entry("cluster.waits_for_standbys", "Synchronous replication enabled"),
+          Map.entry("cluster.waits_no_more", "Synchronous replication disabled"),
+          Map.entry("incident.ordered", "Operation started"),
+          Map.entry("incident.taken", "Incident acknowledged"),
+          Map.entry("operation.ordered", "Operation requested"));
 
   /** Returns the checks that the dialogs offer to override. */
   public List<Condition> getOverridableChecks() {
@@ -176,8 +189,26 @@ public class DisplayFormat {
     return switch (kind) {
       case "observer" -> "instance";
       case "person" -> "user";
+      case "key" -> "API key";
       default -> kind;
     };
+  }
+
+  /** Names the subject of an event stream: {@code cluster:orders} as "Cluster orders". */
+  public String resource(String stream) {
+    return constant(stream.replace(':', ' '));
+  }
+
+  /** Names a stored event type: {@code access.person.created} as "User created". */
+  public String eventType(String type) {
+    String label = LABELS.get(type);
+    return label != null
+        ? label
+        : constant(
+            type.replaceFirst("^(inventory|fleet|access(?=\\..*\\.))\\.", "")
+                .replaceFirst("^person", "user")
+                .replace("storm_brake", "circuit_breaker")
+                .replaceAll("[.-]", " "));
   }
 
   public String list(List<String> names) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.ForbiddenException;
 import jakarta.ws.rs.GET;
@@ -12,6 +13,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.StreamingOutput;
@@ -33,6 +35,7 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
 import org.failoverdashboard.web.access.Caller;
+import org.jspecify.annotations.Nullable;
 
 /** REST endpoints for the transactions and rows that a failover lost. */
 @Path("incidents")
@@ -74,7 +77,9 @@ public class LostTransactionsResource {
       @Parameter(description = "A table's id in the lost-transactions report") @PathParam("table")
           String table,
       @Parameter(description = "csv or sql") @QueryParam("format") @DefaultValue("csv")
-          String format) {
+          String format,
+      @Parameter(description = Csv.BOM_DESCRIPTION) @QueryParam("bom") @Nullable Boolean bom,
+      @Context HttpServletRequest request) {
     boolean csvRequested = format.equals("csv");
     if (!csvRequested && !format.equals("sql")) {
       throw new InvalidInputException("format", "must be csv or sql, was " + format);
@@ -90,10 +95,12 @@ public class LostTransactionsResource {
             .orElseThrow(() ->
                 new NotFoundException(
                     "No rows are stored for this table. Use the id of a table with rows in the lost-transactions report."));
+    String byteOrderMark = Csv.byteOrderMark(bom, request);
     StreamingOutput file =
         out -> {
           Writer writer = new BufferedWriter(new OutputStreamWriter(out, UTF_8));
           if (csvRequested) {
+            writer.write(byteOrderMark);
             LostRowsFile.writeCsv(rows, writer);
           } else {
             writer.write(LostRowsSql.script(rows));

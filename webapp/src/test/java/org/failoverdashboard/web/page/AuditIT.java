@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -29,7 +31,7 @@ final class AuditIT extends BrowserTestBase {
     dashboardBrowser.signIn("/audit");
     dashboardBrowser.find("#text").fill("zebra");
     dashboardBrowser.find("#object").fill("catalog");
-    dashboardBrowser.find("#filters button").click();
+    dashboardBrowser.find("#filters button.strong").click();
     assertThat(dashboardBrowser.find("#audit tbody tr")).hasCount(2);
     assertThat(dashboardBrowser.find("#audit tbody tr").first())
         .containsText("the zebrafish swims");
@@ -42,11 +44,35 @@ final class AuditIT extends BrowserTestBase {
     dashboardBrowser.checkAccessibility("audit");
 
     dashboardBrowser.find("#from").fill("yesterday");
-    dashboardBrowser.find("#filters button").click();
+    dashboardBrowser.find("#filters button.strong").click();
     Locator fieldError = dashboardBrowser.find(".field:has(#from) .ui-message-error");
     assertThat(fieldError).containsText("must be a time");
     assertThat(dashboardBrowser.find("#text")).hasValue("zebra");
     assertThat(dashboardBrowser.errors()).isEmpty();
+  }
+
+  @Test
+  void exportUsesTypedFiltersInUsersZoneOrShowsFieldError() throws IOException {
+    pauseAndResume("=Österreich okapi", "no okapi");
+    dashboardBrowser.signIn("/audit?text=okapi").awaitLive();
+    String shownTime = dashboardBrowser.find("#audit .on-screen").last().textContent();
+    Locator export = dashboardBrowser.find("[name=export][value=csv]");
+
+    dashboardBrowser.find("#to").fill("tomorrow");
+    export.click();
+    assertThat(dashboardBrowser.find(".field:has(#to) .ui-message-error")).containsText("date");
+
+    dashboardBrowser.awaitLive();
+    dashboardBrowser.find("#actor").fill("ADMIN");
+    dashboardBrowser.find("#object").fill("Catalog");
+    dashboardBrowser.find("#text").fill("österreich");
+    dashboardBrowser.find("#from").fill(shownTime.substring(0, "2026-11-24 12:00".length()));
+    dashboardBrowser.find("#to").fill(shownTime.substring(0, "2026-11-24".length()));
+    String csv = Files.readString(page.waitForDownload(export::click).path());
+
+    assertThat(csv).startsWith("\ufeffat,").contains("'=Österreich okapi").hasLineCount(2);
+    assertThat(client.get("/api/v1/audit/export?text=okapi&bom=true").asText())
+        .startsWith("\ufeff");
   }
 
   @Test

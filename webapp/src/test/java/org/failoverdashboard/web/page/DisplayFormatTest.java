@@ -19,11 +19,24 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DisplayFormatTest {
   private static final Instant START = Instant.parse("2026-11-24T03:14:07.123Z");
 
   private final DisplayFormat displayFormat = new DisplayFormat();
+
+  @ParameterizedTest
+  @CsvSource({
+    "access.denied, Access denied",
+    "access.person.signed-out, User signed out",
+    "access.password.wrong, Sign-in failed",
+    "inventory.node_changed, Node changed",
+    "fleet.storm_brake_released, Circuit breaker released"
+  })
+  void namesEventTypes(String type, String label) {
+    assertThat(displayFormat.eventType(type)).isEqualTo(label);
+  }
 
   @Test
   void formatsStoredEnumNamesAsDisplayLabels() {

@@ -82,6 +82,9 @@ class JdbcAuditLogIT extends StoredHistory {
     "'',    '',                         cluster.paused,              0",
     "'',    '',                         eve,                         4",
     "ann,   cluster:orders,             cut,                         0",
+    "ANN,   '',                         '',                          3 0",
+    "Ann,   Cluster:Orders,             CUT,                         0",
+    "'',    ORDERS/Orders-US-east-1,    '',                          2",
     "nobody,'',                         '',                          ''"
   })
   void findsEventsMatchingAllFilters(
@@ -116,7 +119,7 @@ class JdbcAuditLogIT extends StoredHistory {
         auditEvent(10, new Actor("person", name), "system", "test.said", "a fibre again", Map.of()),
         auditEvent(11, ANN, "system", "test.said", name + " cut a fibre", Map.of()),
         auditEvent(12, new Actor("person", name), "system", "test.said", "nothing", Map.of()));
-    AuditQuery query = new AuditQuery(name, null, null, null, List.of("fib"));
+    AuditQuery query = new AuditQuery(name.replace('J', 'j'), null, null, null, List.of("fib"));
 
     assertThat(secondOffsets(auditLog.page(query, null, 10))).isEqualTo("10");
     List<RecordedEvent> exportedEvents = new ArrayList<>();
@@ -133,6 +136,16 @@ class JdbcAuditLogIT extends StoredHistory {
     AuditQuery query = new AuditQuery(null, null, null, null, AuditQuery.words(text));
 
     assertThat(secondOffsets(auditLog.page(query, null, 1))).isEqualTo(expectedSeconds);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"österreich", "ÖSTER", "Zürich lake", "école öst"})
+  void findsCapitalsOutsideAscii(String text) throws SQLException {
+    append(auditEvent(9, ANN, "system", "test.said", "Österreich, ZÜRICH lake, école", Map.of()));
+    AuditQuery query = new AuditQuery(null, null, null, null, AuditQuery.words(text));
+
+    assertThat(secondOffsets(auditLog.page(query, null, 1))).as("by scan").isEqualTo("9");
+    assertThat(secondOffsets(auditLog.page(query, null, 10))).as("by index").isEqualTo("9");
   }
 
   @Test

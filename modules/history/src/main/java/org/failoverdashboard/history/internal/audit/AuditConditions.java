@@ -1,9 +1,11 @@
 package org.failoverdashboard.history.internal.audit;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.api.audit.AuditCursor;
 import org.failoverdashboard.history.api.audit.AuditQuery;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Appends the conditions of an audit search to a SQL statement. */
 record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable AuditCursor before) {
-  /** As the indexes of V80 and V118 have it, word for word. */
+  /** As the indexes of V80, V118 and V571 have it, word for word. */
   static final String AUDITED_CONDITION = "(actor_kind in ('person', 'key') or stream = 'access')";
 
   /** What {@code audit_words} of V80 takes words from. */
@@ -37,7 +39,7 @@ record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable Audi
   void addScopeAndActor() {
     addScopeFilter();
     if (query.actor() != null) {
-      sql.add(" and actor_name = ?", query.actor());
+      sql.add(" and lower(actor_name) = lower(?)", query.actor());
     }
   }
 
@@ -78,7 +80,7 @@ record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable Audi
     if (actor == null) {
       sql.add(")");
     } else {
-      sql.add(" && " + ACTOR_QUERY_SQL + ") and actor_name || '' = ?", actor, actor);
+      sql.add(" && " + ACTOR_QUERY_SQL + ") and lower(actor_name) || '' = lower(?)", actor, actor);
     }
     if (rareWords.size() == query.words().size()) {
       addObjectFilter();
@@ -102,14 +104,36 @@ record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable Audi
     addObjectFilter();
   }
 
+  /** The names of regions, clusters, nodes and channels are stored in lower case. */
   void addObjectFilter() {
-    if (query.object() != null) {
-      sql.add(" and audit_objects(stream, payload) @> array[?::text]", query.object());
+    String object = query.object();
+    if (object != null) {
+      sql.add(
+          " and audit_objects(stream, payload) && array[?::text, ?::text]",
+          object,
+          object.toLowerCase(Locale.ROOT));
     }
   }
 
   private static String toPrefixQuery(List<String> words) {
-    return words.stream().map(word -> word + ":*").collect(Collectors.joining(" & "));
+    return words.stream().map(AuditConditions::anySpelling).collect(Collectors.joining(" & "));
+  }
+
+  /**
+   * A database with the C locale folds only ASCII letters, so its index keeps other capitals. Such
+   * a word is looked up in lower case, with an initial capital, and in capitals.
+   */
+  private static String anySpelling(String word) {
+    if (ASCII_WORD_PATTERN.matcher(word).matches()) {
+      return word + ":*";
+    }
+    int second = word.offsetByCodePoints(0, 1);
+    String capitalized =
+        word.substring(0, second).toUpperCase(Locale.ROOT) + word.substring(second);
+    return Stream.of(word, capitalized, word.toUpperCase(Locale.ROOT))
+        .distinct()
+        .map(spelling -> spelling + ":*")
+        .collect(Collectors.joining(" | ", "(", ")"));
   }
 
   private static String[] streamNames(Set<String> clusters) {
