@@ -4,22 +4,29 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.NotFoundException;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Instant;
+import java.util.function.Supplier;
 import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.ResumePreview;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.operations.ReasonForm;
 import org.failoverdashboard.web.rest.TimestampParser;
@@ -50,6 +57,31 @@ public class PauseAndMaintenanceResource {
    */
   public record PauseForm(@Nullable String reason, @Nullable String until) {}
 
+  /**
+   * The query parameters. The digest is that of the action's preview, which covers its effect on
+   * failovers.
+   */
+  public static class SuspensionQuery {
+    @QueryParam("dry_run")
+    @DefaultValue("false")
+    @Parameter(description = "Change nothing, and return 200 with the plan, as an import does")
+    boolean dryRun;
+
+    @QueryParam(PreviewDigest.NAME)
+    @Parameter(description = PreviewDigest.DESCRIPTION)
+    @Nullable String shown;
+
+    /** Checks the precondition, and returns the parameters of the edit. */
+    EditQuery require(String cluster, Supplier<ResumePreview> preview) {
+      if (shown != null) {
+        PreviewDigest.require(shown, preview.get().previewDigest(), "Cluster " + cluster);
+      }
+      EditQuery query = new EditQuery();
+      query.dryRun = dryRun;
+      return query;
+    }
+  }
+
   @Inject private InventoryRequestHandler requestHandler;
   @Inject private Inventory inventory;
   @Inject private PredictionService predictions;
@@ -66,11 +98,13 @@ public class PauseAndMaintenanceResource {
   @APIResponse(responseCode = "200", description = "The paused cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response pause(
-      @BeanParam EditQuery query, @PathParam("cluster") String cluster, @Nullable PauseForm form) {
+      @BeanParam SuspensionQuery query,
+      @PathParam("cluster") String cluster,
+      @Nullable PauseForm form) {
     PauseForm body = form == null ? new PauseForm(null, null) : form;
     return requestHandler.respond(
         new InventoryEdit.Pause(cluster, true, body.reason(), parseEndTime(body.until())),
-        query,
+        query.require(cluster, () -> previewPause(cluster)),
         () -> EntityTags.ok(requestHandler.cluster(cluster)));
   }
 
@@ -80,10 +114,12 @@ public class PauseAndMaintenanceResource {
   @APIResponse(responseCode = "200", description = "The resumed cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response resume(
-      @BeanParam EditQuery query, @PathParam("cluster") String cluster, @Nullable ReasonForm form) {
+      @BeanParam SuspensionQuery query,
+      @PathParam("cluster") String cluster,
+      @Nullable ReasonForm form) {
     return requestHandler.respond(
         new InventoryEdit.Pause(cluster, false, ReasonForm.given(form)),
-        query,
+        query.require(cluster, () -> previewResume(cluster)),
         () -> EntityTags.ok(requestHandler.cluster(cluster)));
   }
 
@@ -92,7 +128,36 @@ public class PauseAndMaintenanceResource {
   @Operation(summary = "Show whether resuming a cluster would start a failover")
   @APIResponse(responseCode = "200", description = "The effect of resuming now")
   public ResumePreview previewResume(@PathParam("cluster") String cluster) {
-    return predictions.resume(inventory.requireCluster(cluster).id());
+    return predictions.resume(inventory.requireCluster(cluster));
+  }
+
+  @GET
+  @Path("clusters/{cluster}/pause-preview")
+  @Operation(summary = "Show whether pausing a cluster would replace another pause")
+  @APIResponse(responseCode = "200", description = "The effect of pausing now")
+  public ResumePreview previewPause(@PathParam("cluster") String cluster) {
+    return predictions.pause(inventory.requireCluster(cluster));
+  }
+
+  @GET
+  @Path("clusters/{cluster}/nodes/{node}/maintenance-preview")
+  @Operation(summary = "Show the effect of starting or ending a maintenance on failovers")
+  @APIResponse(responseCode = "200", description = "The effect of the change now")
+  public ResumePreview previewMaintenance(
+      @PathParam("cluster") String cluster,
+      @PathParam("node") String node,
+      @Parameter(description = "true for the start of a maintenance, false for its end")
+          @QueryParam("on")
+          @DefaultValue("false")
+          boolean start) {
+    Cluster stored = inventory.requireCluster(cluster);
+    return predictions.maintenance(
+        stored,
+        stored
+            .node(node)
+            .orElseThrow(
+                () -> new NotFoundException("Cluster " + cluster + " has no node " + node + ".")),
+        start);
   }
 
   private @Nullable Instant parseEndTime(@Nullable String until) {
@@ -116,7 +181,7 @@ public class PauseAndMaintenanceResource {
               + " primary is not fenced or rejoined.")
   @APIResponse(responseCode = "200", description = "The updated node")
   public Response maintenance(
-      @BeanParam EditQuery query,
+      @BeanParam SuspensionQuery query,
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
       @Nullable MaintenanceForm form) {
@@ -125,10 +190,11 @@ public class PauseAndMaintenanceResource {
       throw new InvalidInputException(
           "on", "is required: true to start maintenance, false to end it");
     }
+    boolean start = body.on();
     return requestHandler.respond(
         new InventoryEdit.Maintenance(
-            cluster, node, body.on(), body.reason(), parseEndTime(body.until())),
-        query,
+            cluster, node, start, body.reason(), parseEndTime(body.until())),
+        query.require(cluster, () -> previewMaintenance(cluster, node, start)),
         () -> EntityTags.ok(requestHandler.node(cluster, node)));
   }
 }

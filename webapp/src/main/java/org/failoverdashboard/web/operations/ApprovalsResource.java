@@ -2,6 +2,7 @@ package org.failoverdashboard.web.operations;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.ForbiddenException;
 import jakarta.ws.rs.GET;
@@ -54,14 +55,16 @@ public class ApprovalsResource {
       DecisionItem decision,
       @Nullable Long bytesAtRisk,
       boolean grown,
-      boolean yours) {
+      boolean yours,
+      String previewDigest) {
     static ApprovalItem from(ApprovalService.Assessment now) {
       return new ApprovalItem(
           now.operation(),
           DecisionItem.of(now.decision()),
           now.bytesAtRisk(),
           now.grown(),
-          now.yours());
+          now.yours(),
+          now.previewDigest());
     }
   }
 
@@ -107,13 +110,21 @@ public class ApprovalsResource {
               + " than bytes_at_risk would now be lost.")
   @APIResponse(responseCode = "204", description = "Approved; the operation starts within a minute")
   @APIResponse(responseCode = "409", ref = "Problem")
-  public void approve(@PathParam("id") String id, @Nullable ApprovalForm form) {
+  public void approve(
+      @PathParam("id") String id,
+      @BeanParam PreviewQuery precondition,
+      @Nullable ApprovalForm form) {
     UUID operationId = requireOperable(id, "approve");
     if (!callerIdentity().isUser()) {
       throw new ForbiddenException("An API key cannot approve an operation. Sign in as a user.");
     }
     ApprovalForm approval = RequestBodies.require(form, "at least a reason");
-    approvalService.approve(operationId, caller.actor(), approval.bytesAtRisk(), approval.reason());
+    approvalService.approve(
+        operationId,
+        caller.actor(),
+        approval.bytesAtRisk(),
+        approval.reason(),
+        precondition.digest);
   }
 
   @POST

@@ -2,7 +2,9 @@ package org.failoverdashboard.web.operations;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -11,13 +13,14 @@ import jakarta.ws.rs.core.MediaType;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.core.api.ActionPreview;
 import org.failoverdashboard.failover.api.ArchiveGapService;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for dismissing a possible gap in the WAL archive. */
-@Path("clusters/{name}/archive-gap/dismiss")
+@Path("clusters/{name}/archive-gap")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Act")
@@ -30,7 +33,16 @@ public class ArchiveGapResource {
   /** The result of a dismissal. */
   public record ArchiveGapDismissed(String cluster) {}
 
+  @GET
+  @Path("dismiss-preview")
+  @Operation(summary = "List the gaps in the WAL archive that a dismissal would end")
+  @APIResponse(responseCode = "200", description = "The effect of a dismissal now")
+  public ActionPreview previewArchiveGapDismissal(@PathParam("name") String name) {
+    return gaps.previewDismissal(inventory.requireCluster(name));
+  }
+
   @POST
+  @Path("dismiss")
   @Operation(
       summary = "Dismiss a cluster's possible gaps in the WAL archive",
       description =
@@ -38,8 +50,14 @@ public class ArchiveGapResource {
   @APIResponse(responseCode = "200", description = "The gaps are dismissed")
   @APIResponse(responseCode = "409", ref = "Problem")
   public ArchiveGapDismissed dismissArchiveGap(
-      @PathParam("name") String name, @Nullable ReasonForm form) {
-    gaps.dismiss(inventory.requireCluster(name), caller.actor(), ReasonForm.given(form));
+      @PathParam("name") String name,
+      @BeanParam PreviewQuery precondition,
+      @Nullable ReasonForm form) {
+    gaps.dismiss(
+        inventory.requireCluster(name),
+        caller.actor(),
+        ReasonForm.given(form),
+        precondition.digest);
     return new ArchiveGapDismissed(name);
   }
 }

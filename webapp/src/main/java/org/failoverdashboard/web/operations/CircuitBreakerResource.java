@@ -3,6 +3,7 @@ package org.failoverdashboard.web.operations;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
@@ -12,6 +13,7 @@ import jakarta.ws.rs.core.MediaType;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.CircuitBreakerState;
@@ -35,6 +37,7 @@ public class CircuitBreakerResource {
    * @param monitored how many are monitored; null unless tripped
    * @param lastingMs the time since it tripped; null unless tripped
    * @param reason a description
+   * @param previewDigest the precondition of a release
    */
   public record CircuitBreakerItem(
       boolean on,
@@ -43,8 +46,10 @@ public class CircuitBreakerResource {
       @Nullable Integer failing,
       @JsonProperty("watched") @Nullable Integer monitored,
       @Nullable Long lastingMs,
-      String reason) {
-    static CircuitBreakerItem from(CircuitBreakerState state) {
+      String reason,
+      String previewDigest) {
+
+    static CircuitBreakerItem from(CircuitBreakerState state, String previewDigest) {
       MassFailure massFailure = state.massFailure();
       return massFailure == null
           ? new CircuitBreakerItem(
@@ -54,7 +59,8 @@ public class CircuitBreakerResource {
               null,
               null,
               null,
-              "the circuit breaker has not tripped")
+              "the circuit breaker has not tripped",
+              previewDigest)
           : new CircuitBreakerItem(
               true,
               state.instance(),
@@ -63,7 +69,8 @@ public class CircuitBreakerResource {
               massFailure.monitored(),
               massFailure.lasting().toMillis(),
               massFailure.describe()
-                  + ": automatic failover is blocked until the circuit breaker is released");
+                  + ": automatic failover is blocked until the circuit breaker is released",
+              previewDigest);
     }
   }
 
@@ -80,7 +87,7 @@ public class CircuitBreakerResource {
               + " instance has its own state.")
   @APIResponse(responseCode = "200", description = "The state and the number of failing clusters")
   public CircuitBreakerItem state() {
-    return CircuitBreakerItem.from(circuitBreaker.state());
+    return CircuitBreakerItem.from(circuitBreaker.state(), circuitBreaker.previewDigest());
   }
 
   @POST
@@ -92,7 +99,12 @@ public class CircuitBreakerResource {
               + " Later failures can trip it again.")
   @APIResponse(responseCode = "200", description = "The released circuit breaker")
   @APIResponse(responseCode = "409", ref = "Problem")
-  public CircuitBreakerItem release(@Nullable ReasonForm form) {
-    return CircuitBreakerItem.from(circuitBreaker.release(caller.actor(), ReasonForm.given(form)));
+  public CircuitBreakerItem release(
+      @BeanParam PreviewQuery precondition, @Nullable ReasonForm form) {
+    PreviewDigest.require(
+        precondition.digest, circuitBreaker.previewDigest(), "The set of failing clusters");
+    return CircuitBreakerItem.from(
+        circuitBreaker.release(caller.actor(), ReasonForm.given(form)),
+        circuitBreaker.previewDigest());
   }
 }

@@ -2,6 +2,7 @@ package org.failoverdashboard.web.operations;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.POST;
@@ -69,15 +70,18 @@ public class ClusterOperationsResource {
               + " operation within a minute, or it expires. If the policy preserves logical slots"
               + " and one would be lost, it is refused unless override lists logical-slot-loss."
               + " A known outage needs the override target-not-ready, and a long wait for WAL needs long-pause.")
-  @APIResponse(responseCode = "200", description = "Dry run: the decision and its inputs")
+  @APIResponse(
+      responseCode = "200",
+      description = "Dry run: the decision, its inputs and preview_digest")
   @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response switchover(
       @PathParam("name") String name,
       @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_HEADER)
           @Nullable String key,
+      @BeanParam PreviewQuery precondition,
       OperationForm form) {
-    return submitOperation(name, Kind.SWITCHOVER, key, form);
+    return submitOperation(name, Kind.SWITCHOVER, key, precondition, form);
   }
 
   @POST
@@ -90,15 +94,18 @@ public class ClusterOperationsResource {
               + " writes, use a switchover instead. If data may be lost and the policy"
               + " requires approval, the operation stays in AWAITS_APPROVAL until another"
               + " user calls POST /operations/{id}/approve.")
-  @APIResponse(responseCode = "200", description = "Dry run: the decision and its inputs")
+  @APIResponse(
+      responseCode = "200",
+      description = "Dry run: the decision, its inputs and preview_digest")
   @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response failover(
       @PathParam("name") String name,
       @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_HEADER)
           @Nullable String key,
+      @BeanParam PreviewQuery precondition,
       OperationForm form) {
-    return submitOperation(name, Kind.FAILOVER, key, form);
+    return submitOperation(name, Kind.FAILOVER, key, precondition, form);
   }
 
   @POST
@@ -111,17 +118,20 @@ public class ClusterOperationsResource {
               + " or another operation is requested. In a lab, fault (outage or silence)"
               + " instead injects a real fault into the primary for 30 seconds and returns"
               + " the simulation; Idempotency-Key is then not supported.")
-  @APIResponse(responseCode = "200", description = "Dry run: the decision and its inputs")
+  @APIResponse(
+      responseCode = "200",
+      description = "Dry run: the decision, its inputs and preview_digest")
   @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response drill(
       @PathParam("name") String name,
       @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_HEADER)
           @Nullable String key,
+      @BeanParam PreviewQuery precondition,
       @Nullable OperationForm form) {
     return form != null && form.fault() != null
-        ? startFaultDrill(name, key, form)
-        : submitOperation(name, Kind.DRILL, key, form);
+        ? startFaultDrill(name, key, precondition, form)
+        : submitOperation(name, Kind.DRILL, key, precondition, form);
   }
 
   @POST
@@ -132,15 +142,18 @@ public class ClusterOperationsResource {
           "Publishes the target as the primary if it accepts writes, and fences every"
               + " other writable node. A dry run shows the data that exists on only one side."
               + " The target may be the current primary.")
-  @APIResponse(responseCode = "200", description = "Dry run: the decision and its inputs")
+  @APIResponse(
+      responseCode = "200",
+      description = "Dry run: the decision, its inputs and preview_digest")
   @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response adopt(
       @PathParam("name") String name,
       @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_HEADER)
           @Nullable String key,
+      @BeanParam PreviewQuery precondition,
       OperationForm form) {
-    return submitOperation(name, Kind.ADOPT, key, form);
+    return submitOperation(name, Kind.ADOPT, key, precondition, form);
   }
 
   @POST
@@ -151,19 +164,24 @@ public class ClusterOperationsResource {
           "Releases waiting and new commits. They are lost if the primary fails before"
               + " a standby streams again. The event cluster.commits_alone records the"
               + " previous synchronous_standby_names; restore it when the standbys return.")
-  @APIResponse(responseCode = "200", description = "Dry run: the decision and its inputs")
+  @APIResponse(
+      responseCode = "200",
+      description = "Dry run: the decision, its inputs and preview_digest")
   @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response commitAlone(
       @PathParam("name") String name,
       @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_HEADER)
           @Nullable String key,
+      @BeanParam PreviewQuery precondition,
       OperationForm form) {
-    return submitOperation(name, Kind.COMMIT_ALONE, key, form);
+    return submitOperation(name, Kind.COMMIT_ALONE, key, precondition, form);
   }
 
-  private Response startFaultDrill(String name, @Nullable String key, OperationForm form) {
+  private Response startFaultDrill(
+      String name, @Nullable String key, PreviewQuery precondition, OperationForm form) {
     OperationRequestParser.rejectIdempotencyKey(key);
+    precondition.rejectForFault();
     return Response.accepted(
             SimulationItem.of(labDrillService.startDrill(name, form, caller.actor())))
         .build();
@@ -182,12 +200,19 @@ public class ClusterOperationsResource {
   }
 
   private Response submitOperation(
-      String name, Kind kind, @Nullable String key, @Nullable OperationForm form) {
-    OperationService.Request request = OperationRequestParser.parse(name, kind, form);
+      String name,
+      Kind kind,
+      @Nullable String key,
+      PreviewQuery precondition,
+      @Nullable OperationForm form) {
+    OperationService.Request request =
+        OperationRequestParser.parse(name, kind, form, precondition.digest);
     requireTarget(name, request.target());
     Actor actor = caller.actor();
     if (OperationRequestParser.isDryRun(form)) {
-      return Response.ok(DecisionItem.of(operationService.dryRun(request, actor))).build();
+      OperationService.DryRun dryRun = operationService.preview(request, actor);
+      return Response.ok(new DryRunItem(DecisionItem.of(dryRun.decision()), dryRun.previewDigest()))
+          .build();
     }
     UUID operationId =
         operationService.submit(

@@ -2,6 +2,7 @@ package org.failoverdashboard.web.operations;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
@@ -83,6 +84,7 @@ public class MaintenanceJobsResource {
   public Response restart(
       @PathParam("name") String name,
       @HeaderParam("Idempotency-Key") @Nullable String key,
+      @BeanParam PreviewQuery precondition,
       @Nullable RestartForm form) {
     RestartForm restartForm = RequestBodies.require(form, "at least a reason");
     JobRequest request =
@@ -94,7 +96,7 @@ public class MaintenanceJobsResource {
             Boolean.TRUE.equals(restartForm.pendingOnly()),
             Boolean.TRUE.equals(restartForm.inPlace()),
             OperationRequestParser.parseOverrides(restartForm.override()));
-    return submitJob(name, request, Boolean.TRUE.equals(restartForm.dryRun()), key);
+    return submitJob(name, request, Boolean.TRUE.equals(restartForm.dryRun()), key, precondition);
   }
 
   @POST
@@ -117,13 +119,15 @@ public class MaintenanceJobsResource {
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
       @HeaderParam("Idempotency-Key") @Nullable String key,
+      @BeanParam PreviewQuery precondition,
       @Nullable RebuildForm form) {
     RebuildForm rebuildForm = RequestBodies.require(form, "at least a reason");
     return submitJob(
         cluster,
         JobRequest.rebuild(node, ReasonValidator.stripped(rebuildForm.reason())),
         Boolean.TRUE.equals(rebuildForm.dryRun()),
-        key);
+        key,
+        precondition);
   }
 
   @POST
@@ -196,13 +200,21 @@ public class MaintenanceJobsResource {
   }
 
   private Response submitJob(
-      String cluster, JobRequest request, boolean dryRun, @Nullable String key) {
+      String cluster,
+      JobRequest request,
+      boolean dryRun,
+      @Nullable String key,
+      PreviewQuery precondition) {
     if (dryRun) {
       return Response.ok(service.plan(cluster, request)).build();
     }
     MaintenanceJob job =
         service.start(
-            cluster, request, caller.actor(), OperationRequestParser.parseIdempotencyKey(key));
+            cluster,
+            request,
+            caller.actor(),
+            OperationRequestParser.parseIdempotencyKey(key),
+            precondition.digest);
     return Response.accepted(job)
         .location(
             uri.getBaseUriBuilder()

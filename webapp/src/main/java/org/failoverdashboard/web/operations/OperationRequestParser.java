@@ -18,14 +18,22 @@ final class OperationRequestParser {
    * @throws InvalidInputException if the body is missing, an override is null, or a fault is given
    */
   static OperationService.Request parse(
-      String cluster, Operation.Kind kind, @Nullable OperationForm form) {
+      String cluster,
+      Operation.Kind kind,
+      @Nullable OperationForm form,
+      @Nullable String previewDigest) {
     OperationForm body = RequestBodies.require(form, "at least a reason");
     if (body.fault() != null) {
       throw new InvalidInputException(
           "fault", "is valid only for drills: POST /clusters/{name}/drill");
     }
     return new OperationService.Request(
-        cluster, kind, body.target(), parseOverrides(body.override()), body.reason());
+        cluster,
+        kind,
+        body.target(),
+        parseOverrides(body.override()),
+        body.reason(),
+        previewDigest);
   }
 
   static List<String> parseOverrides(@Nullable List<@Nullable String> input) {

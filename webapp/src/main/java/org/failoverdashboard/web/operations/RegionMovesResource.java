@@ -2,6 +2,7 @@ package org.failoverdashboard.web.operations;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
@@ -97,14 +98,17 @@ public class RegionMovesResource {
           "The leader instance moves a few clusters at a time. The region is closed to"
               + " promotions until failback. With dry_run, returns the expected result for"
               + " each cluster.")
-  @APIResponse(responseCode = "200", description = "Dry run: the expected result for each cluster")
+  @APIResponse(
+      responseCode = "200",
+      description = "Dry run: each cluster's result, and preview_digest")
   @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response evacuate(
       @PathParam("code") String code,
       @HeaderParam(IDEMPOTENCY_HEADER) @Nullable String key,
+      @BeanParam PreviewQuery precondition,
       @Nullable MoveForm form) {
-    return submitMove(RegionMove.Kind.EVACUATE, code, key, form, false);
+    return submitMove(RegionMove.Kind.EVACUATE, code, key, precondition, form, false);
   }
 
   @POST
@@ -114,14 +118,17 @@ public class RegionMovesResource {
       description =
           "Reopens the region. Each cluster is switched back once its former primary"
               + " has caught up.")
-  @APIResponse(responseCode = "200", description = "Dry run: the expected result for each cluster")
+  @APIResponse(
+      responseCode = "200",
+      description = "Dry run: each cluster's result, and preview_digest")
   @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response bringHome(
       @PathParam("code") String code,
       @HeaderParam(IDEMPOTENCY_HEADER) @Nullable String key,
+      @BeanParam PreviewQuery precondition,
       @Nullable MoveForm form) {
-    return submitMove(RegionMove.Kind.RETURN, code, key, form, false);
+    return submitMove(RegionMove.Kind.RETURN, code, key, precondition, form, false);
   }
 
   @POST
@@ -132,15 +139,19 @@ public class RegionMovesResource {
           "Includes only clusters whose policy allows drills. In a lab, fault (outage"
               + " or silence) instead injects a real fault into the region's servers for 30"
               + " seconds and returns the simulation; Idempotency-Key is then not supported.")
-  @APIResponse(responseCode = "200", description = "Dry run: the expected result for each cluster")
+  @APIResponse(
+      responseCode = "200",
+      description = "Dry run: each cluster's result, and preview_digest")
   @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response drill(
       @PathParam("code") String code,
       @HeaderParam(IDEMPOTENCY_HEADER) @Nullable String key,
+      @BeanParam PreviewQuery precondition,
       @Nullable DrillForm form) {
     if (form != null && form.fault() != null) {
       OperationRequestParser.rejectIdempotencyKey(key);
+      precondition.rejectForFault();
       return Response.accepted(
               SimulationItem.of(labDrillService.startDrill(code, form, caller.actor())))
           .build();
@@ -149,6 +160,7 @@ public class RegionMovesResource {
         RegionMove.Kind.EVACUATE,
         code,
         key,
+        precondition,
         form == null
             ? null
             : new MoveForm(form.reason(), form.dryRun(), form.failureDomain(), null),
@@ -159,6 +171,7 @@ public class RegionMovesResource {
       RegionMove.Kind kind,
       String code,
       @Nullable String key,
+      PreviewQuery precondition,
       @Nullable MoveForm form,
       boolean drill) {
     MoveForm moveForm = RequestBodies.require(form, "at least a reason");
@@ -169,11 +182,14 @@ public class RegionMovesResource {
             Boolean.TRUE.equals(moveForm.failureDomain()),
             moveForm.reason(),
             drill,
-            Objects.requireNonNullElse(moveForm.override(), List.of()));
+            Objects.requireNonNullElse(moveForm.override(), List.of()),
+            precondition.digest);
     if (Boolean.TRUE.equals(moveForm.dryRun())) {
+      List<RegionMoveService.ClusterMovePreview> previews = moveService.preview(request);
       return Response.ok(
-              RegionMovePreview.of(
-                  moveService.preview(request), incidentService.recent(MAX_INCIDENTS)))
+              new DryRunItem(
+                  RegionMovePreview.of(previews, incidentService.recent(MAX_INCIDENTS)),
+                  request.digest(previews)))
           .build();
     }
     UUID moveId =

@@ -2,6 +2,7 @@ package org.failoverdashboard.web.operations;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
@@ -85,12 +86,13 @@ public class ScheduledSwitchoversResource {
           "The leader instance starts it at the given time, or as soon as possible"
               + " within the window. A blocker is reported as obstacle. It is canceled, with"
               + " an event, if the window ends or the requester loses the permission. A"
-              + " cluster can have one at a time.")
+              + " cluster can have one at a time. Its preview is the dry run of a switchover.")
   @APIResponse(responseCode = "201", description = "Scheduled; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response make(
       @PathParam("name") String name,
       @HeaderParam("Idempotency-Key") @Nullable String key,
+      @BeanParam PreviewQuery precondition,
       @Nullable ScheduledSwitchoverForm form) {
     ScheduledSwitchoverForm scheduleForm = RequestBodies.require(form, "at least at and reason");
     SwitchoverScheduler.Request request =
@@ -106,7 +108,8 @@ public class ScheduledSwitchoversResource {
             request,
             caller.actor(),
             principalChain.names(),
-            OperationRequestParser.parseIdempotencyKey(key));
+            OperationRequestParser.parseIdempotencyKey(key),
+            precondition.digest);
     return Response.created(
             uri.getBaseUriBuilder()
                 .path("clusters/{name}/scheduled-switchovers/{id}")

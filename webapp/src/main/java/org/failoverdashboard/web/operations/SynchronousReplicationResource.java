@@ -2,6 +2,7 @@ package org.failoverdashboard.web.operations;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -21,6 +22,7 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Finding;
@@ -71,7 +73,8 @@ public class SynchronousReplicationResource {
       String onNoStandby,
       List<String> standbys,
       @Nullable Double addedLatencyMs,
-      String summary) {}
+      String summary,
+      String previewDigest) {}
 
   /** The restored settings; empty if there were none. */
   public record GivenBack(List<String> changes) {}
@@ -102,11 +105,7 @@ public class SynchronousReplicationResource {
           @QueryParam("on_no_standby")
           @Nullable String onNoStandby) {
     Cluster desiredCluster = parseChoice(goal, onNoStandby).applyTo(requireCluster(name));
-    List<String> standbys =
-        Optional.ofNullable(desiredCluster.primary())
-            .flatMap(desiredCluster::node)
-            .map(desiredCluster::eligibleStandbys)
-            .orElse(List.of());
+    List<String> standbys = eligibleStandbys(desiredCluster);
     Double latencyMs =
         views.cluster(name).stream()
             .flatMap(view -> view.nodes().stream())
@@ -122,7 +121,26 @@ public class SynchronousReplicationResource {
         policy.onNoStandby().word(),
         standbys,
         latencyMs,
-        summary(policy, standbys, latencyMs));
+        summary(policy, standbys, latencyMs),
+        digest(desiredCluster));
+  }
+
+  private static List<String> eligibleStandbys(Cluster cluster) {
+    return Optional.ofNullable(cluster.primary())
+        .flatMap(cluster::node)
+        .map(cluster::eligibleStandbys)
+        .orElse(List.of());
+  }
+
+  private static String digest(Cluster desiredCluster) {
+    Policy policy = desiredCluster.policy();
+    return PreviewDigest.of(
+        List.of(
+            desiredCluster.id(),
+            desiredCluster.term(),
+            policy.synchronousGoal(),
+            policy.onNoStandby(),
+            eligibleStandbys(desiredCluster).stream().sorted().toList()));
   }
 
   private static String summary(Policy policy, List<String> standbys, @Nullable Double latencyMs) {
@@ -162,7 +180,18 @@ public class SynchronousReplicationResource {
               description =
                   "block or continue; the default is continue across exactly two regions, otherwise block")
           @QueryParam("on_no_standby")
-          @Nullable String onNoStandby)
+          @Nullable String onNoStandby,
+      @BeanParam PreviewQuery precondition)
+      throws InterruptedException {
+    PreviewDigest.require(
+        precondition.digest,
+        digest(parseChoice(goal, onNoStandby).applyTo(requireCluster(name))),
+        "Cluster " + name);
+    return introduce(name, goal, onNoStandby);
+  }
+
+  /** Enables synchronous replication without a precondition. */
+  public Waiting introduce(String name, @Nullable String goal, @Nullable String onNoStandby)
       throws InterruptedException {
     Cluster cluster = requireCluster(name);
     SynchronousChoice choice = parseChoice(goal, onNoStandby);

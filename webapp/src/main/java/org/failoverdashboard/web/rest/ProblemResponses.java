@@ -7,6 +7,7 @@ import org.eclipse.microprofile.openapi.models.Operation;
 import org.eclipse.microprofile.openapi.models.PathItem;
 import org.eclipse.microprofile.openapi.models.parameters.Parameter;
 import org.eclipse.microprofile.openapi.models.responses.APIResponses;
+import org.failoverdashboard.common.PreviewDigest;
 
 /** Adds the common error responses to the operations in the OpenAPI document. */
 final class ProblemResponses {
@@ -30,6 +31,11 @@ final class ProblemResponses {
     }
     if (hasVersionParameter(operation)) {
       statusCodes.addAll(List.of("412", "428"));
+    }
+    if (operation.getParameters() != null
+        && operation.getParameters().stream()
+            .anyMatch(parameter -> PreviewDigest.NAME.equals(parameter.getName()))) {
+      statusCodes.add("412");
     }
     return statusCodes;
   }

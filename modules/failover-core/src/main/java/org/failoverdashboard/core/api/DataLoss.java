@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
+import org.jspecify.annotations.Nullable;
 
 /** An estimate of the acknowledged commits that a promotion may lose. */
 public sealed interface DataLoss {
@@ -32,6 +33,16 @@ public sealed interface DataLoss {
    * @param why why the quorum does not rule out a loss
    */
   record AtRisk(long knownBytes, String why) implements DataLoss {}
+
+  /** Classifies an estimate without its size, which changes with every write. */
+  static String category(@Nullable DataLoss loss) {
+    if (loss == null) {
+      return "unknown";
+    }
+    return loss.isAtRisk()
+        ? "at risk"
+        : "excluded except for " + loss.exempt().stream().sorted().toList();
+  }
 
   /** Returns the known loss in bytes; 0 if none is known. */
   default long bytes() {

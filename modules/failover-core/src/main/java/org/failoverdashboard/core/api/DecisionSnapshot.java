@@ -87,6 +87,17 @@ public record DecisionSnapshot(
     return with(observations.with(observations.cluster().resumed()));
   }
 
+  /** Returns a copy in which the node is not in maintenance. */
+  public DecisionSnapshot ifMaintenanceEnded(NodeId id) {
+    Cluster cluster = observations.cluster();
+    return with(
+        observations.with(
+            cluster.with(
+                cluster.nodes().stream()
+                    .map(node -> node.id().equals(id) ? node.withMaintenance(false) : node)
+                    .toList())));
+  }
+
   /** Returns a copy with automatic failover enabled. */
   public DecisionSnapshot ifAutomatic() {
     Cluster cluster = observations.cluster();

@@ -3,6 +3,8 @@ package org.failoverdashboard.core.archive;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.common.PreviewDigest;
+import org.failoverdashboard.core.api.ActionPreview;
 
 /**
  * The WAL files of an ended timeline that may be missing from the archive.
@@ -42,6 +44,16 @@ public record ArchiveGap(
         : Optional.of(
                 withRange(start.advanceTo(start.segment(), true), Math.min(end, oldestRetained)))
             .filter(part -> !part.isEmpty());
+  }
+
+  /** Lists the gaps to dismiss. The digest omits their start, which advances during a repair. */
+  public static ActionPreview previewDismissal(List<ArchiveGap> gaps) {
+    return new ActionPreview(
+        gaps.isEmpty()
+            ? "The archive has no known gap."
+            : "These files may be missing: %s."
+                .formatted(String.join("; ", gaps.stream().map(ArchiveGap::files).toList())),
+        PreviewDigest.of(gaps.stream().map(gap -> gap.fileName(gap.end())).toList()));
   }
 
   /** Names the files, with a range for several segments. */

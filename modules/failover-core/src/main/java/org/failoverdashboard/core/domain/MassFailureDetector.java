@@ -156,6 +156,11 @@ public final class MassFailureDetector {
                 tripReason));
   }
 
+  /** Returns the clusters that a release would exclude. */
+  public synchronized Set<ClusterId> blockedClusters() {
+    return trippedSinceNanos == null ? Set.of() : Set.copyOf(recentFailures.keySet());
+  }
+
   /** Predicts the result for a hypothetical fleet, without changing the circuit breaker. */
   public synchronized Optional<MassFailure> predict(
       RegionOutageDetector simulatedOutage, long nowNanos) {

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.PreviewDigest;
+import org.failoverdashboard.core.api.ActionPreview;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Ownership;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
@@ -133,6 +135,21 @@ public record OwnershipResolver(
     return inactive
         ? respondingServers().filter(server -> !server.node().maintenance()).toList()
         : List.of();
+  }
+
+  /** Names the installation that a takeover would replace. */
+  public static ActionPreview previewTakeover(
+      Cluster cluster, Optional<OwnershipResolver> ownership) {
+    Optional<OwnershipMarker> owner = ownership.flatMap(OwnershipResolver::foreignMarker);
+    return new ActionPreview(
+        owner
+            .map(it ->
+                "The installation of instance %s manages %s now."
+                    .formatted(it.instance(), cluster.name()))
+            .orElse("No other installation manages %s.".formatted(cluster.name())),
+        PreviewDigest.of(
+            List.of(
+                cluster.id(), owner.map(it -> it.installation() + " " + it.taken()).orElse(""))));
   }
 
   /** Returns the number of the next takeover; empty if no other installation owns the cluster. */

@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
@@ -15,7 +14,6 @@ import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.PromotionForecast;
 import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.ResumePreview;
 import org.failoverdashboard.core.domain.Drawbacks;
 import org.failoverdashboard.core.domain.PromotionForecaster;
 import org.failoverdashboard.core.domain.RuleTable;
@@ -194,34 +192,5 @@ public final class VerdictRules {
     }
     long elapsedNanos = now.nowNanos() - primary.unusableSince().orElse(now.nowNanos());
     return now.observations().cluster().policy().silenceLimit().minusNanos(elapsedNanos).toMillis();
-  }
-
-  /** Returns what resuming a paused cluster would do now. */
-  public static ResumePreview previewResume(DecisionSnapshot pausedSnapshot, Readiness readiness) {
-    if (readiness.monitorOnly()) {
-      return new ResumePreview(false, "Another system decides on failovers of this cluster.");
-    }
-    DecisionSnapshot resumedSnapshot = pausedSnapshot.ifLeading().ifResumed();
-    Decision decision = RuleTable.decide(resumedSnapshot);
-    Optional<Duration> failoverDelay = RuleTable.failsOverIn(resumedSnapshot, decision);
-    if (failoverDelay.isPresent()) {
-      return new ResumePreview(
-          true,
-          "Resuming starts a failover in %s: %s."
-              .formatted(
-                  UnitFormat.time(failoverDelay.get()),
-                  RuleTable.decide(resumedSnapshot.after(failoverDelay.get())).reason()));
-    }
-    String resumeEffect =
-        switch (decision.outcome()) {
-          case FAIL_OVER -> "starts a failover";
-          case FENCE -> "fences a node";
-          case ADOPT -> "publishes a new primary";
-          case ASK_WITNESSES -> "may start a failover";
-          case NOTHING, WATCH, REFUSE, RELEASE, SWITCH_OVER -> "starts no failover";
-        };
-    return new ResumePreview(
-        decision.outcome() == DecisionOutcome.FAIL_OVER,
-        "Resuming %s: %s.".formatted(resumeEffect, decision.reason()));
   }
 }

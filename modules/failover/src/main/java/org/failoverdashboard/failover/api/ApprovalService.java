@@ -27,7 +27,8 @@ public interface ApprovalService {
       Decision decision,
       @Nullable Long bytesAtRisk,
       boolean grown,
-      boolean yours) {}
+      boolean yours,
+      String previewDigest) {}
 
   /**
    * Assesses a request for the named user.
@@ -41,6 +42,7 @@ public interface ApprovalService {
    * Approves an operation.
    *
    * @param acceptedLossBytes the bytes at risk shown to the approver; null if unknown
+   * @param previewDigest the digest that the preview must still have; null for no precondition
    * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is missing
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the operation is
    *     unknown
@@ -49,7 +51,11 @@ public interface ApprovalService {
    * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be stored
    */
   void approve(
-      UUID operation, Actor approver, @Nullable Long acceptedLossBytes, @Nullable String reason);
+      UUID operation,
+      Actor approver,
+      @Nullable Long acceptedLossBytes,
+      @Nullable String reason,
+      @Nullable String previewDigest);
 
   /**
    * Denies an operation, or withdraws the caller's own.

@@ -8,6 +8,9 @@ public interface CircuitBreakerService {
   /** Returns this instance's cached state. */
   CircuitBreakerState state();
 
+  /** Returns the precondition of a release, which covers the clusters that are failing now. */
+  String previewDigest();
+
   /**
    * Releases the breaker here at once, and on other instances within about a second. Later failures
    * can trip it again.

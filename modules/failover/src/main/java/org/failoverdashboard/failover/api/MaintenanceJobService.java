@@ -49,9 +49,17 @@ public interface MaintenanceJobService {
 
   MaintenancePlan plan(String cluster, JobRequest request);
 
-  /** Starts a job. Repeating a request with its idempotency key returns the existing job. */
+  /**
+   * Starts a job. Repeating a request with its idempotency key returns the existing job.
+   *
+   * @param previewDigest the digest that the plan must still have; null for no precondition
+   */
   MaintenanceJob start(
-      String cluster, JobRequest request, Actor actor, @Nullable String idempotencyKey);
+      String cluster,
+      JobRequest request,
+      Actor actor,
+      @Nullable String idempotencyKey,
+      @Nullable String previewDigest);
 
   /** Cancels a running or failed job. A running restart command or switchover finishes first. */
   MaintenanceJob cancel(String cluster, UUID id, Actor actor, @Nullable String reason);

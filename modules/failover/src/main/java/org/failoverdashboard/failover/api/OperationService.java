@@ -23,17 +23,32 @@ public interface OperationService {
    * @param target the name of a standby or standby cluster; null for the best candidate
    * @param overrides the ids of the guards to override
    * @param reason required
+   * @param previewDigest the digest that the preview must still have; null for no precondition
    */
   record Request(
       String cluster,
       Operation.Kind kind,
       @Nullable String target,
       List<String> overrides,
-      @Nullable String reason) {
+      @Nullable String reason,
+      @Nullable String previewDigest) {
     public Request {
       overrides = List.copyOf(overrides);
     }
+
+    /** Creates a request without a precondition. */
+    public Request(
+        String cluster,
+        Operation.Kind kind,
+        @Nullable String target,
+        List<String> overrides,
+        @Nullable String reason) {
+      this(cluster, kind, target, overrides, reason, null);
+    }
   }
+
+  /** A dry run, with the digest that binds a request to it. */
+  record DryRun(Decision decision, String previewDigest) {}
 
   /** Returns the violation for a target that is not in the cluster. */
   static Violation unknownTarget(Cluster cluster) {
@@ -49,7 +64,12 @@ public interface OperationService {
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is
    *     unknown
    */
-  Decision dryRun(Request request, Actor actor);
+  DryRun preview(Request request, Actor actor);
+
+  /** Returns the decision of the {@link #preview}. */
+  default Decision dryRun(Request request, Actor actor) {
+    return preview(request, actor).decision();
+  }
 
   /**
    * Stores an operation and returns its id.
@@ -60,6 +80,7 @@ public interface OperationService {
    *     unknown
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if another
    *     operation is pending or running, or the key was used for another request
+   * @throws org.failoverdashboard.common.errors.PreviewOutdatedException if the precondition fails
    * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be stored
    */
   default UUID submit(Request request, Actor actor, @Nullable String idempotencyKey) {

@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.core.api.ResumePreview;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * Predicts failover decisions by applying the rules to a hypothetical failure. Reads only memory
@@ -26,7 +28,13 @@ public interface PredictionService {
   boolean losesControlDatabase(String region);
 
   /** Predicts the effect of resuming the cluster now. */
-  ResumePreview resume(ClusterId cluster);
+  ResumePreview resume(Cluster cluster);
+
+  /** Describes the effect of pausing the cluster now. */
+  ResumePreview pause(Cluster cluster);
+
+  /** Predicts the effect of starting or ending the maintenance of a node now. */
+  ResumePreview maintenance(Cluster cluster, Node node, boolean start);
 
   /**
    * Assesses every monitored cluster. Considers the circuit breaker only if it has tripped:

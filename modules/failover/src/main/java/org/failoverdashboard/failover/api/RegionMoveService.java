@@ -1,9 +1,11 @@
 package org.failoverdashboard.failover.api;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.DataLoss;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ public interface RegionMoveService {
    * @param reason required
    * @param drill whether to fail back automatically afterwards
    * @param overrides the checks that every switchover overrides
+   * @param previewDigest the digest that the preview must still have; null for no precondition
    */
   record Request(
       RegionMove.Kind kind,
@@ -28,19 +31,41 @@ public interface RegionMoveService {
       boolean failureDomain,
       @Nullable String reason,
       boolean drill,
-      List<String> overrides) {
+      List<String> overrides,
+      @Nullable String previewDigest) {
     public Request(
         RegionMove.Kind kind,
         String region,
         boolean failureDomain,
         @Nullable String reason,
         boolean drill) {
-      this(kind, region, failureDomain, reason, drill, List.of());
+      this(kind, region, failureDomain, reason, drill, List.of(), null);
     }
 
     public Request(
         RegionMove.Kind kind, String region, boolean failureDomain, @Nullable String reason) {
       this(kind, region, failureDomain, reason, false);
+    }
+
+    /** Digests which clusters would move where, and at what risk. Estimates are omitted. */
+    public String digest(List<ClusterMovePreview> previews) {
+      return PreviewDigest.of(
+          List.of(
+              kind,
+              region,
+              failureDomain,
+              drill,
+              previews.stream()
+                  .map(it ->
+                      Arrays.asList(
+                          it.cluster(),
+                          it.from(),
+                          it.lost() ? it.target() != null : it.target(),
+                          it.lost(),
+                          DataLoss.category(it.loss()),
+                          it.standbysLeft() == 0,
+                          it.writesWait() == null))
+                  .toList()));
     }
   }
 

@@ -59,6 +59,7 @@ public interface SwitchoverScheduler {
    *
    * @param responsibleUsers the names of all users accountable for the request
    * @param idempotencyKey optional; repeating a request with its key returns the existing id
+   * @param previewDigest the digest that the switchover's dry run must still have; optional
    * @throws org.failoverdashboard.common.errors.InvalidInputException with all violations
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is
    *     unknown
@@ -66,7 +67,11 @@ public interface SwitchoverScheduler {
    *     scheduled, a switchover is blocked now, or the key was used for another request
    */
   UUID schedule(
-      Request request, Actor actor, Set<String> responsibleUsers, @Nullable String idempotencyKey);
+      Request request,
+      Actor actor,
+      Set<String> responsibleUsers,
+      @Nullable String idempotencyKey,
+      @Nullable String previewDigest);
 
   /**
    * Cancels a scheduled switchover.

@@ -2,11 +2,15 @@ package org.failoverdashboard.failover.api;
 
 import java.time.Duration;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.core.api.ActionPreview;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /** Takes over a cluster that another Failover Dashboard installation manages. */
 public interface TakeoverService {
+  /** Names the installation that manages the cluster now. */
+  ActionPreview preview(Cluster cluster);
+
   /**
    * Makes this installation the cluster's manager.
    *

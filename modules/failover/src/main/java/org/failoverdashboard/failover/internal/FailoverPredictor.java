@@ -18,6 +18,7 @@ import org.failoverdashboard.core.api.ResumePreview;
 import org.failoverdashboard.core.domain.PromotionForecaster;
 import org.failoverdashboard.core.domain.RegionFailure;
 import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
+import org.failoverdashboard.core.readiness.SuspensionPreviews;
 import org.failoverdashboard.core.readiness.VerdictRules;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.failover.api.ClusterAssessment;
@@ -29,6 +30,7 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Predicts the decision for the failure of a primary or a region. */
@@ -60,13 +62,26 @@ final class FailoverPredictor implements PredictionService {
   }
 
   @Override
-  public ResumePreview resume(ClusterId cluster) {
-    return monitoring
-        .cluster(cluster)
-        .map(observed ->
-            VerdictRules.previewResume(
-                snapshotFactory.forPrediction(observed), readinessMonitor.cached(cluster)))
-        .orElseGet(() -> new ResumePreview(false, "The cluster is not monitored yet."));
+  public ResumePreview resume(Cluster cluster) {
+    return SuspensionPreviews.resume(
+        cluster, snapshot(cluster), readinessMonitor.cached(cluster.id()));
+  }
+
+  @Override
+  public ResumePreview pause(Cluster cluster) {
+    return SuspensionPreviews.pause(cluster);
+  }
+
+  @Override
+  public ResumePreview maintenance(Cluster cluster, Node node, boolean start) {
+    return start
+        ? SuspensionPreviews.startMaintenance(cluster, node)
+        : SuspensionPreviews.endMaintenance(
+            cluster, node, snapshot(cluster), readinessMonitor.cached(cluster.id()));
+  }
+
+  private @Nullable DecisionSnapshot snapshot(Cluster cluster) {
+    return monitoring.cluster(cluster.id()).map(snapshotFactory::forPrediction).orElse(null);
   }
 
   private ClusterAssessment assess(DecisionSnapshot snapshot) {

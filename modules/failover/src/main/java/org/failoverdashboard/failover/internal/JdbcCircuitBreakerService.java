@@ -64,6 +64,11 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
   }
 
   @Override
+  public String previewDigest() {
+    return breaker.releaseDigest();
+  }
+
+  @Override
   public CircuitBreakerState release(Actor actor, @Nullable String reason) {
     String validatedReason = ReasonValidator.required(reason);
     DomainEvent event =

@@ -59,6 +59,7 @@ final class CloudNativePgIT {
                       "east", "east-2", time.now().plusSeconds(600), TIMEOUT, "a new kernel"),
                   ANN,
                   Set.of("ann"),
+                  null,
                   null);
       control.execute("update appointment set begins_at = now() where id = ?", scheduleId);
       Eventually.holds(

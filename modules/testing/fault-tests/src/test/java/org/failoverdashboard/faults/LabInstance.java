@@ -276,7 +276,8 @@ final class LabInstance implements AutoCloseable {
   }
 
   void dismissArchiveGap(String cluster, String reason) {
-    bean(ArchiveGapService.class).dismiss(inventory.cluster(cluster).orElseThrow(), ADMIN, reason);
+    bean(ArchiveGapService.class)
+        .dismiss(inventory.cluster(cluster).orElseThrow(), ADMIN, reason, null);
   }
 
   /** Reads the inventory now instead of within five seconds. */

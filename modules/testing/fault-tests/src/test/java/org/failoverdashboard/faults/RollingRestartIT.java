@@ -104,8 +104,8 @@ class RollingRestartIT extends DedicatedLab {
   @Test
   void failedCommandLeavesClusterWritableAndCanBeResumed() throws Exception {
     writeRestartScript("lab stop >/dev/null; echo no such package; exit 7");
-    UUID id = service().start(CLUSTER, RESTART_ALL, USER, "key").id();
-    assertThat(service().start(CLUSTER, RESTART_ALL, USER, "key").id()).isEqualTo(id);
+    UUID id = service().start(CLUSTER, RESTART_ALL, USER, "key", null).id();
+    assertThat(service().start(CLUSTER, RESTART_ALL, USER, "key", null).id()).isEqualTo(id);
 
     MaintenanceJob failedJob = awaitEnd(id, JobState.FAILED);
     assertThat(failedJob.detail()).contains("exited with code 7: no such package");
@@ -272,7 +272,7 @@ class RollingRestartIT extends DedicatedLab {
   }
 
   private UUID start(JobRequest request) {
-    return service().start(CLUSTER, request, USER, null).id();
+    return service().start(CLUSTER, request, USER, null, null).id();
   }
 
   private MaintenanceJob awaitEnd(UUID id, JobState expected) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.Time;
@@ -13,6 +14,7 @@ import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.domain.RegionOutageDetector;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,12 @@ public final class FailoverCircuitBreaker {
   /** Returns the mass failure found by the last evaluation, if any. */
   public Optional<MassFailure> massFailure() {
     return massFailures.massFailure(time.nanoTime());
+  }
+
+  /** Digests the clusters that a release applies to, so that it cannot cover later failures. */
+  public String releaseDigest() {
+    return PreviewDigest.of(
+        massFailures.blockedClusters().stream().map(ClusterId::value).sorted().toList());
   }
 
   /** Returns the mass failure that losing these nodes would cause, or null. */

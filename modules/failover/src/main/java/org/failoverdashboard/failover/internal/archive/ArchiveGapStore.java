@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -22,6 +23,7 @@ import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.ActionPreview;
 import org.failoverdashboard.core.archive.ArchiveGap;
 import org.failoverdashboard.core.archive.ArchiveGapRules;
 import org.failoverdashboard.core.archive.ArchivePosition;
@@ -189,11 +191,18 @@ public final class ArchiveGapStore implements ArchiveGapService {
   }
 
   @Override
-  public void dismiss(Cluster cluster, Actor actor, @Nullable String reason) {
+  public ActionPreview previewDismissal(Cluster cluster) {
+    return ArchiveGap.previewDismissal(gaps(cluster.id()));
+  }
+
+  @Override
+  public void dismiss(
+      Cluster cluster, Actor actor, @Nullable String reason, @Nullable String previewDigest) {
     String validatedReason = ReasonValidator.required(reason);
     try {
       Transactions.call(
-              dataSource, connection -> dismissGaps(connection, cluster, actor, validatedReason))
+              dataSource,
+              connection -> dismissGaps(connection, cluster, actor, validatedReason, previewDigest))
           .forEach(emitter::publish);
       refresh();
     } catch (SQLException failure) {
@@ -202,9 +211,19 @@ public final class ArchiveGapStore implements ArchiveGapService {
   }
 
   private List<DomainEvent> dismissGaps(
-      Connection connection, Cluster cluster, Actor actor, String reason) throws SQLException {
+      Connection connection,
+      Cluster cluster,
+      Actor actor,
+      String reason,
+      @Nullable String previewDigest)
+      throws SQLException {
+    List<ArchiveGap> gaps = lockGaps(connection, cluster.id().value());
+    PreviewDigest.require(
+        previewDigest,
+        ArchiveGap.previewDismissal(gaps).previewDigest(),
+        "The archive of " + cluster.name());
     List<DomainEvent> changeEvents = new ArrayList<>();
-    for (ArchiveGap gap : lockGaps(connection, cluster.id().value())) {
+    for (ArchiveGap gap : gaps) {
       changeEvents.add(
           recordEvent(connection, cluster, gap, "cluster.archive_gap_dismissed", actor, reason));
     }

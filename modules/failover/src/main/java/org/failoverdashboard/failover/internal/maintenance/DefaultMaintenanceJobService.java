@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -65,13 +66,18 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
 
   private MaintenancePlan planNewJob(ClusterObservations observations, JobRequest request) {
     return jobs(observations.cluster().name()).stream().anyMatch(it -> it.endedAt() == null)
-        ? new MaintenancePlan(List.of(), List.of(BUSY_MESSAGE), List.of())
+        ? new MaintenancePlan(
+            List.of(), List.of(BUSY_MESSAGE), List.of(), PreviewDigest.of(List.of(BUSY_MESSAGE)))
         : new JobPlanner(context, request, observations).plan(null);
   }
 
   @Override
   public MaintenanceJob start(
-      String cluster, JobRequest request, Actor actor, @Nullable String idempotencyKey) {
+      String cluster,
+      JobRequest request,
+      Actor actor,
+      @Nullable String idempotencyKey,
+      @Nullable String previewDigest) {
     IdempotentRequest keyedRequest =
         new IdempotentRequest(
             actor,
@@ -81,12 +87,19 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
         cluster,
         store
             .findByIdempotencyKey(keyedRequest)
-            .orElseGet(() -> insertJob(observeCluster(cluster), request, keyedRequest)));
+            .orElseGet(
+                () -> insertJob(observeCluster(cluster), request, keyedRequest, previewDigest)));
   }
 
   private UUID insertJob(
-      ClusterObservations observations, JobRequest request, IdempotentRequest keyedRequest) {
-    List<JobStep> steps = requireSteps(planNewJob(observations, request));
+      ClusterObservations observations,
+      JobRequest request,
+      IdempotentRequest keyedRequest,
+      @Nullable String previewDigest) {
+    MaintenancePlan plan = planNewJob(observations, request);
+    PreviewDigest.require(
+        previewDigest, plan.previewDigest(), "Cluster " + observations.cluster().name());
+    List<JobStep> steps = requireSteps(plan);
     if (observations.primaryDataReplaced()) {
       context.holdUntilRebuilt(observations, keyedRequest.by());
     }

@@ -1,11 +1,13 @@
 package org.failoverdashboard.failover.internal.maintenance;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.Decision;
@@ -41,6 +43,9 @@ final class JobPlanner {
   private final List<JobStep> steps = new ArrayList<>();
   private final List<String> blockers = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
+
+  /** Warnings that quote a changing measurement, and are therefore not part of the digest. */
+  private final List<String> measuredWarnings = new ArrayList<>();
 
   JobPlanner(JobContext context, JobRequest request, ClusterObservations observations) {
     this.context = context;
@@ -136,7 +141,24 @@ final class JobPlanner {
             "Configured commands cannot be tested in advance. Run failover setup to have the hosts checked.");
       }
     }
-    return new MaintenancePlan(steps, blockers, warnings.stream().distinct().toList());
+    return new MaintenancePlan(
+        steps,
+        blockers,
+        Stream.concat(measuredWarnings.stream(), warnings.stream()).distinct().toList(),
+        digest());
+  }
+
+  /** The sentences of the blockers can quote a lag, so only their presence counts. */
+  private String digest() {
+    Cluster cluster = observations.cluster();
+    return PreviewDigest.of(
+        Arrays.asList(
+            cluster.id(),
+            cluster.term(),
+            cluster.primary(),
+            steps.stream().map(JobStep::description).toList(),
+            blockers.isEmpty(),
+            warnings));
   }
 
   /** Checks the hosts now, and returns the failures that the steps would run into. */
@@ -180,7 +202,8 @@ final class JobPlanner {
             .dataSize(primary)
             .map(bytes -> " (" + UnitFormat.bytes(bytes) + ")")
             .orElse("");
-    warnings.add("Any data on " + name + " is replaced with a copy of the primary" + size + ".");
+    measuredWarnings.add(
+        "Any data on " + name + " is replaced with a copy of the primary" + size + ".");
     if (observations.primaryDataReplaced()) {
       warnings.add(
           "This accepts the upgraded or restored data of %s, and routes clients to it. Check that data first. Each standby stays in maintenance until you rebuild it."

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -354,7 +355,15 @@ public record DefaultRegionMoveService(
     IdempotentRequest idempotency = new IdempotentRequest(actor, idempotencyKey, requestDigest);
     return store
         .findDuplicate(idempotency)
-        .orElseGet(() -> beginMove(request, idempotency, responsibleUsers, null));
+        .orElseGet(() -> {
+          if (request.previewDigest() != null) {
+            PreviewDigest.require(
+                request.previewDigest(),
+                request.digest(preview(request)),
+                "Region " + request.region());
+          }
+          return beginMove(request, idempotency, responsibleUsers, null);
+        });
   }
 
   /** Fails a drill back on behalf of its requester, unless a user has done so. */

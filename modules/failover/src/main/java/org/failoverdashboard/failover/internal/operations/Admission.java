@@ -3,6 +3,7 @@ package org.failoverdashboard.failover.internal.operations;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.UUID;
+import org.failoverdashboard.common.errors.PreviewOutdatedException;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
@@ -56,6 +57,19 @@ public final class Admission {
         "Operation %s of " + clusterName + " is pending or running. Wait for it to finish.",
         kind == Operation.Kind.ADOPT ? BUSY_SQL + " and failover.id is null" : BUSY_SQL,
         cluster);
+    // The digest was compared with this instance's copy of the cluster, which can lag. A running
+    // failover has already raised the term, and must not prevent an adoption.
+    if (entry.request().previewDigest() != null
+        && kind != Operation.Kind.ADOPT
+        && !Sql.list(
+                connection,
+                "select from cluster where id = ? and term > ?",
+                _ -> true,
+                cluster,
+                entry.cluster().term())
+            .isEmpty()) {
+      throw new PreviewOutdatedException("Cluster " + clusterName);
+    }
     if (kind == Operation.Kind.SWITCHOVER || kind == Operation.Kind.DRILL) {
       rejectIfFound(
           connection,

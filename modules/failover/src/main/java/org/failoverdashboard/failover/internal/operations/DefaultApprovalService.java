@@ -4,6 +4,7 @@ import jakarta.inject.Inject;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -49,7 +50,8 @@ public record DefaultApprovalService(
   }
 
   private Assessment assessRequest(Operation operation, Asked asked, String userName) {
-    Decision decision = reevaluateDecision(operation);
+    OperationService.DryRun dryRun = reevaluateDecision(operation);
+    Decision decision = dryRun.decision();
     Long now = Risk.fromDecision(decision).bytes();
     Operation.Approval approval = operation.approval();
     Long reportedBytes = approval == null ? null : approval.bytesAtRisk();
@@ -58,7 +60,8 @@ public record DefaultApprovalService(
         decision,
         now,
         isGreaterLoss(now, reportedBytes),
-        asked.responsible().contains(userName));
+        asked.responsible().contains(userName),
+        dryRun.previewDigest());
   }
 
   /** An unknown loss counts as greater than any known loss. */
@@ -66,7 +69,7 @@ public record DefaultApprovalService(
     return reportedBytes != null && (now == null || now > reportedBytes);
   }
 
-  private Decision reevaluateDecision(Operation operation) {
+  private OperationService.DryRun reevaluateDecision(Operation operation) {
     OperationService.Request request =
         new OperationService.Request(
             operation.cluster(),
@@ -74,12 +77,16 @@ public record DefaultApprovalService(
             operation.target(),
             operation.overrides(),
             operation.reason());
-    return operationService.dryRun(request, operation.requestedBy());
+    return operationService.preview(request, operation.requestedBy());
   }
 
   @Override
   public void approve(
-      UUID id, Actor approver, @Nullable Long acceptedBytes, @Nullable String rawReason) {
+      UUID id,
+      Actor approver,
+      @Nullable Long acceptedBytes,
+      @Nullable String rawReason,
+      @Nullable String previewDigest) {
     String reason = ReasonValidator.required(rawReason);
     Operation operation = requireOperation(id);
     Asked asked = requireApprovalRequest(id);
@@ -88,6 +95,7 @@ public record DefaultApprovalService(
       throw new InventoryConflictException(
           "", "You are responsible for this request, so another user must approve it.");
     }
+    PreviewDigest.require(previewDigest, now.previewDigest(), "Cluster " + operation.cluster());
     Risk risk = Risk.fromDecision(now.decision());
     if (isGreaterLoss(risk.bytes(), acceptedBytes)) {
       throw new InventoryConflictException(

@@ -9,11 +9,13 @@ import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.errors.PreviewOutdatedException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.secrets.Sha256;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.domain.ApprovalRule;
+import org.failoverdashboard.core.domain.DecisionDigest;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
@@ -55,10 +57,15 @@ public record DefaultOperationService(
   public DefaultOperationService {}
 
   @Override
-  public Decision dryRun(Request request, Actor actor) {
+  public DryRun preview(Request request, Actor actor) {
     Cluster cluster = requireCluster(request);
-    Checked checked = validateRequest(request, cluster);
-    return preview.decide(cluster, request, checked, actor);
+    return decide(request, cluster, validateRequest(request, cluster), actor);
+  }
+
+  private DryRun decide(Request request, Cluster cluster, Checked checked, Actor actor) {
+    Decision decision = preview.decide(cluster, request, checked, actor);
+    return new DryRun(
+        decision, DecisionDigest.of(cluster, request.kind().name(), request.target(), decision));
   }
 
   @Override
@@ -94,8 +101,22 @@ public record DefaultOperationService(
     }
     Cluster cluster = requireCluster(request);
     Checked checked = validateRequest(request, cluster);
+    boolean mayNeedApproval =
+        request.kind() == Operation.Kind.FAILOVER && cluster.policy().approvalRequired();
+    Risk risk = null;
+    if (mayNeedApproval || request.previewDigest() != null) {
+      DryRun now = decide(request, cluster, checked, idempotency.by());
+      if (request.previewDigest() != null && !request.previewDigest().equals(now.previewDigest())) {
+        // A concurrent copy of this request may have caused the change.
+        return store
+            .findDuplicate(request, idempotency, parent)
+            .orElseThrow(() -> new PreviewOutdatedException("Cluster " + cluster.name()));
+      }
+      if (mayNeedApproval && ApprovalRule.needed(cluster.policy(), now.decision())) {
+        risk = Risk.fromDecision(now.decision());
+      }
+    }
     UUID id = emitter.newId();
-    Risk risk = riskToApprove(request, cluster, checked, idempotency.by());
     UUID storedId =
         store.record(
             new OperationStore.Entry(
@@ -127,16 +148,6 @@ public record DefaultOperationService(
         new Request(request.cluster(), request.kind(), null, request.overrides(), request.reason());
     return new Checked(
         Optional.empty(), successor, validator.validate(requestWithoutTarget, cluster).reason());
-  }
-
-  /** Returns the risk that a second user must approve; null if no approval is required. */
-  private @Nullable Risk riskToApprove(
-      Request request, Cluster cluster, Checked checked, Actor actor) {
-    if (request.kind() != Operation.Kind.FAILOVER || !cluster.policy().approvalRequired()) {
-      return null;
-    }
-    Decision decision = preview.decide(cluster, request, checked, actor);
-    return ApprovalRule.needed(cluster.policy(), decision) ? Risk.fromDecision(decision) : null;
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
@@ -134,7 +135,11 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
 
   @Override
   public UUID schedule(
-      Request request, Actor actor, Set<String> responsibleUsers, @Nullable String idempotencyKey) {
+      Request request,
+      Actor actor,
+      Set<String> responsibleUsers,
+      @Nullable String idempotencyKey,
+      @Nullable String previewDigest) {
     IdempotentRequest idempotency =
         new IdempotentRequest(
             actor, idempotencyKey, request.toString().replace(", overrides=[]]", "]"));
@@ -150,8 +155,10 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
         && existingCluster.node(request.target()).isEmpty()) {
       throw new InvalidInputException(List.of(OperationService.unknownTarget(existingCluster)));
     }
-    Decision decision = operations.dryRun(request.toOperation(), actor);
+    OperationService.DryRun dryRun = operations.preview(request.toOperation(), actor);
     validateRequest(request);
+    PreviewDigest.require(previewDigest, dryRun.previewDigest(), "Cluster " + request.cluster());
+    Decision decision = dryRun.decision();
     if (decision.outcome() != DecisionOutcome.SWITCH_OVER) {
       throw new InventoryConflictException(
           "",
@@ -295,7 +302,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
             && isResponding(observed, failback.target())
             && mayFailBack(observed.observations().cluster().id())) {
           Submission.of(
-              () -> schedule(failback.request(), FAILBACK_ACTOR, Set.of(), failback.key()));
+              () -> schedule(failback.request(), FAILBACK_ACTOR, Set.of(), failback.key(), null));
         }
       }
     }

@@ -11,6 +11,7 @@ import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.core.api.ActionPreview;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.TakeoverService;
@@ -28,6 +29,11 @@ public record DefaultTakeoverService(
     implements TakeoverService {
   @Inject
   public DefaultTakeoverService {}
+
+  @Override
+  public ActionPreview preview(Cluster cluster) {
+    return OwnershipResolver.previewTakeover(cluster, readiness.ownership(cluster.id()));
+  }
 
   @Override
   public Duration takeOver(Cluster cluster, Actor actor, @Nullable String reason) {

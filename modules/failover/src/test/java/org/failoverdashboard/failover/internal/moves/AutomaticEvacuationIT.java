@@ -238,7 +238,7 @@ class AutomaticEvacuationIT extends DegradedLinks {
     lags.put(remoteNodeId(1), 64L << 20);
     var request =
         new RegionMoveService.Request(
-            RegionMove.Kind.EVACUATE, "eu", false, "slow", false, List.of("long-pause"));
+            RegionMove.Kind.EVACUATE, "eu", false, "slow", false, List.of("long-pause"), null);
     assertThat(preview(RegionMove.Kind.EVACUATE).getFirst().target()).isNull();
     assertThat(moves.preview(request).getFirst().target()).isEqualTo("us1");
 
@@ -248,7 +248,7 @@ class AutomaticEvacuationIT extends DegradedLinks {
     assertThatThrownBy(() ->
             moves.preview(
                 new RegionMoveService.Request(
-                    RegionMove.Kind.EVACUATE, "us", false, "slow", false, List.of("all"))))
+                    RegionMove.Kind.EVACUATE, "us", false, "slow", false, List.of("all"), null)))
         .isInstanceOf(InvalidInputException.class);
   }
 

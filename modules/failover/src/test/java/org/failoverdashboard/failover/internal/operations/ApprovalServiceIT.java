@@ -3,6 +3,7 @@ package org.failoverdashboard.failover.internal.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
@@ -10,8 +11,10 @@ import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.PreviewOutdatedException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
@@ -56,6 +59,35 @@ class ApprovalServiceIT extends LeaderClusterFixture {
   }
 
   @Test
+  void approvalIsBoundToTheReviewedDecision() {
+    UUID id = submitFailover(ANN);
+    String reviewed = approvalService().assess(id, BOB.name()).previewDigest();
+
+    loss = new DataLoss.None();
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "yes", reviewed))
+        .isInstanceOf(PreviewOutdatedException.class);
+    assertThat(operation(id).state()).isEqualTo(State.AWAITS_APPROVAL);
+
+    loss = new DataLoss.AtRisk(500, "no quorum");
+    approvalService().approve(id, BOB, 1_000L, "yes", reviewed);
+    assertThat(operation(id).state()).isEqualTo(State.WAITING);
+  }
+
+  @Test
+  void termThatThisInstanceHasNotSeenFailsThePrecondition() throws Exception {
+    Request unbound = new Request("orders", Kind.SWITCHOVER, null, List.of(), "racks");
+    String digest = operationService().preview(unbound, ANN).previewDigest();
+    Request bound = new Request("orders", Kind.SWITCHOVER, null, List.of(), "racks", digest);
+    try (Connection connection = database.getConnection()) {
+      Sql.update(connection, "update cluster set term = term + 1");
+    }
+
+    assertThatThrownBy(() -> operationService().submit(bound, ANN, null))
+        .isInstanceOf(PreviewOutdatedException.class);
+    assertThat(pendingOperations()).isEmpty();
+  }
+
+  @Test
   void lossyFailoverWaitsForApproval() throws FailoverLogException {
     UUID id = submitFailover(ANN);
 
@@ -64,7 +96,7 @@ class ApprovalServiceIT extends LeaderClusterFixture {
     assertThat(approvalService().waiting()).extracting(Operation::id).containsExactly(id);
     assertThat(pendingOperations()).isEmpty();
 
-    approvalService().approve(id, BOB, 1_000L, "ann is right");
+    approvalService().approve(id, BOB, 1_000L, "ann is right", null);
 
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
     assertThat(approval(id).answeredBy()).isEqualTo("bob");
@@ -81,7 +113,7 @@ class ApprovalServiceIT extends LeaderClusterFixture {
     UUID id = submitFailover(ANN);
     eventStore = OneCluster::killSession;
 
-    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "ann is right"))
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "ann is right", null))
         .isInstanceOf(ControlDatabaseException.class);
     assertThatThrownBy(() -> approvalService().deny(id, BOB, "ann is wrong"))
         .isInstanceOf(ControlDatabaseException.class);
@@ -109,7 +141,7 @@ class ApprovalServiceIT extends LeaderClusterFixture {
 
     assertThat(assess(id, "ann").yours()).isTrue();
     assertThat(assess(id, "bob").yours()).isFalse();
-    assertThatThrownBy(() -> approvalService().approve(id, ANN, 1_000L, "I am sure"))
+    assertThatThrownBy(() -> approvalService().approve(id, ANN, 1_000L, "I am sure", null))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("another user");
     assertThat(operation(id).state()).isEqualTo(State.AWAITS_APPROVAL);
@@ -122,12 +154,12 @@ class ApprovalServiceIT extends LeaderClusterFixture {
 
     assertThat(assess(id, "bob").grown()).isTrue();
     assertThat(assess(id, "bob").bytesAtRisk()).isEqualTo(5_000);
-    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "yes"))
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "yes", null))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("has grown")
         .hasMessageContaining("4.9 kB");
 
-    approvalService().approve(id, BOB, 5_000L, "yes, all of it");
+    approvalService().approve(id, BOB, 5_000L, "yes, all of it", null);
 
     assertThat(approval(id).bytesAtRisk()).isEqualTo(5_000);
   }
@@ -137,9 +169,9 @@ class ApprovalServiceIT extends LeaderClusterFixture {
     UUID id = submitFailover(ANN);
     loss = null;
 
-    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "yes"))
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "yes", null))
         .hasMessageContaining("unknown");
-    approvalService().approve(id, BOB, null, "whatever it is");
+    approvalService().approve(id, BOB, null, "whatever it is", null);
 
     assertThat(approval(id).bytesAtRisk()).isNull();
   }
@@ -156,7 +188,7 @@ class ApprovalServiceIT extends LeaderClusterFixture {
     assertThat(operation(withdrawnId).state()).isEqualTo(State.DENIED);
     assertThat(pendingOperations()).isEmpty();
     assertThat(eventTypes()).contains("operation.denied");
-    assertThatThrownBy(() -> approvalService().approve(deniedId, BOB, 1_000L, "after all"))
+    assertThatThrownBy(() -> approvalService().approve(deniedId, BOB, 1_000L, "after all", null))
         .hasMessageContaining("no longer awaits approval");
   }
 
@@ -166,7 +198,7 @@ class ApprovalServiceIT extends LeaderClusterFixture {
     control.execute("update operation set approval_until = now(), expires_at = now()");
 
     assertThat(operation(id).state()).isEqualTo(State.EXPIRED);
-    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "late"))
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "late", null))
         .hasMessageContaining("no longer awaits approval");
     approvalService().expire();
     approvalService().expire();
@@ -198,7 +230,7 @@ class ApprovalServiceIT extends LeaderClusterFixture {
     UUID other = operationService().submit(switchoverRequest, ANN, null);
 
     assertThat(operation(other).state()).isEqualTo(State.WAITING);
-    assertThatThrownBy(() -> approvalService().approve(first, BOB, 1_000L, "now"))
+    assertThatThrownBy(() -> approvalService().approve(first, BOB, 1_000L, "now", null))
         .hasMessageContaining("is pending or running");
   }
 
@@ -206,11 +238,11 @@ class ApprovalServiceIT extends LeaderClusterFixture {
   void approvalResponseRequiresAReasonAndAnExistingOperation() {
     UUID id = submitFailover(ANN);
 
-    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, " "))
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, " ", null))
         .isInstanceOf(InvalidInputException.class);
     assertThatThrownBy(() -> approvalService().deny(id, BOB, null))
         .isInstanceOf(InvalidInputException.class);
-    assertThatThrownBy(() -> approvalService().approve(new UUID(0, 1), BOB, 1L, "yes"))
+    assertThatThrownBy(() -> approvalService().approve(new UUID(0, 1), BOB, 1L, "yes", null))
         .isInstanceOf(NotInInventoryException.class);
   }
 

@@ -145,6 +145,7 @@ class ScheduledSwitchoversIT extends LeaderClusterFixture {
             "orders", "heir", at, Duration.ofHours(1), "tonight", List.of("unlogged-tables")),
         ADMIN,
         Set.of("admin"),
+        null,
         null);
     auditedDatabase().update("update appointment set begins_at = now() - interval '1 minute'");
 
@@ -161,10 +162,11 @@ class ScheduledSwitchoversIT extends LeaderClusterFixture {
     SwitchoverScheduler.Request request =
         new SwitchoverScheduler.Request(
             "orders", "heir", time.now().plusSeconds(3600), Duration.ofHours(1), "tonight");
-    UUID userScheduleId = scheduler.schedule(request, Actor.user("home"), Set.of("home"), "key");
+    UUID userScheduleId =
+        scheduler.schedule(request, Actor.user("home"), Set.of("home"), "key", null);
     scheduler.cancel(userScheduleId, ADMIN, "not tonight");
 
-    assertThat(scheduler.schedule(request, Actor.rule("home"), Set.of(), "key"))
+    assertThat(scheduler.schedule(request, Actor.rule("home"), Set.of(), "key", null))
         .isNotEqualTo(userScheduleId);
   }
 
