@@ -10,7 +10,10 @@ public final class ApiException extends ClientException {
   private final int httpStatus;
 
   ApiException(int httpStatus, String message, @Nullable Throwable cause) {
-    super(httpStatus == 409 ? ExitStatus.REFUSED : ExitStatus.FAILED, message, cause);
+    super(
+        httpStatus == 409 || httpStatus == 412 ? ExitStatus.REFUSED : ExitStatus.FAILED,
+        message,
+        cause);
     this.httpStatus = httpStatus;
   }
 

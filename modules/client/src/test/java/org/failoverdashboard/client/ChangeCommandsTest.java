@@ -72,10 +72,10 @@ class ChangeCommandsTest extends ClientFixture {
   }
 
   @Test
-  void promotesTheConfirmedNodeAndPrintsEachStepOnce() {
+  void asksForTheReasonAndPrintsEachStepOnce() {
     typedInput = "new kernel\ny\n";
     run(0, "switchover billing");
-    assertThat(requests.get(1).body()).isEqualTo("{'target':'b','reason':'new kernel'}");
+    assertThat(requests.get(1).body()).isEqualTo("{'target':null,'reason':'new kernel'}");
     assertThat(out).containsOnlyOnce("b: promoting a standby").contains("Status: completed");
   }
 

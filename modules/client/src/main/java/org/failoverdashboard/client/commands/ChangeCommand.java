@@ -1,5 +1,6 @@
 package org.failoverdashboard.client.commands;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.failoverdashboard.client.ClientCommand;
 import org.failoverdashboard.client.ClientException;
@@ -34,7 +35,7 @@ abstract class ChangeCommand extends ClientCommand {
    * Makes a reversible change, which needs no confirmation.
    *
    * @param resource the path of the changed object
-   * @param action the last segment of the request path
+   * @param action the last segment of the request path, with any query
    * @param description an imperative phrase
    */
   final ExitStatus apply(
@@ -53,5 +54,20 @@ abstract class ChangeCommand extends ClientCommand {
           "Done: " + description + ".");
     }
     return ExitStatus.OK;
+  }
+
+  /**
+   * Shows what ending a pause or maintenance would do, and returns that preview. It asks only
+   * before a failover, and only on a terminal, so that scripts need no {@code --yes}.
+   */
+  final JsonNode confirmFailover(ClientSession session, String previewPath, String question) {
+    JsonNode preview = session.api().get(previewPath);
+    session.terminal().printError(preview.path("summary").asText());
+    if (preview.path("fails_over").asBoolean()
+        && !confirmation.dryRun
+        && session.terminal().interactive()) {
+      confirmation.require(session, question);
+    }
+    return preview;
   }
 }

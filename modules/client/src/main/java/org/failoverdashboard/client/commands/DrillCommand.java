@@ -91,11 +91,8 @@ final class DrillCommand extends PlannedCommand {
 
   @Override
   ExitStatus start(ClientSession session, ObjectNode request, JsonNode preview) {
-    // The best standby can change while the user reads the plan.
-    if (!isRegional() && !confirmation.yes && target == null) {
-      request.set("target", preview.get("would_promote"));
-    }
-    JsonNode submitResponse = submit(session, path(), request);
+
+    JsonNode submitResponse = submit(session, path(), request, preview);
     JsonNode startedOperation = isRegional() ? submitResponse : submitResponse.path("operation");
     if (follower.noWait) {
       return follower.followNew(session, startedOperation, this::progress);

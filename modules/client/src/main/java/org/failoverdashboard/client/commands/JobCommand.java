@@ -88,7 +88,7 @@ abstract class JobCommand extends PlannedCommand {
 
   @Override
   final ExitStatus start(ClientSession session, ObjectNode request, JsonNode preview) {
-    return follower.followNew(session, submit(session, path(), request), Progress::ofJob);
+    return follower.followNew(session, submit(session, path(), request, preview), Progress::ofJob);
   }
 
   @Command(

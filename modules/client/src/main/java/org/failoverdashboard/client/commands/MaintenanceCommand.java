@@ -1,5 +1,6 @@
 package org.failoverdashboard.client.commands;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
@@ -40,10 +41,20 @@ final class MaintenanceCommand extends ChangeCommand {
       throw ClientException.usage("--until cannot be combined with off.");
     }
     String endTime = TimeArguments.parseUntil(until, session.time().now());
+    String resource = ApiClient.path("clusters", cluster, "nodes", node);
+    String action = "maintenance";
+    if (!enabled) {
+      JsonNode preview =
+          confirmFailover(
+              session,
+              resource + "/maintenance-preview?on=false",
+              "End the maintenance of " + node + " and fail over?");
+      action = confirmation.bind(session, action, preview);
+    }
     return apply(
         session,
-        ApiClient.path("clusters", cluster, "nodes", node),
-        "maintenance",
+        resource,
+        action,
         JsonTrees.object().put("on", enabled).put("until", endTime),
         enabled
             ? "put " + node + " in maintenance" + (endTime == null ? "" : " until " + endTime)

@@ -33,11 +33,10 @@ abstract class OperationCommand extends PlannedCommand {
 
   @Override
   ExitStatus start(ClientSession session, ObjectNode request, JsonNode preview) {
-    // The best standby can change while the user reads the plan.
-    if (!confirmation.yes && !request.hasNonNull("target")) {
-      request.set("target", preview.get("would_promote"));
-    }
+
     return follower.followNew(
-        session, submit(session, path(), request).path("operation"), Progress::ofOperation);
+        session,
+        submit(session, path(), request, preview).path("operation"),
+        Progress::ofOperation);
   }
 }

@@ -49,6 +49,11 @@ abstract class PlannedCommand extends ChangeCommand {
     return start(session, request, preview);
   }
 
+  /** Submits a request that applies only while its plan holds. */
+  final JsonNode submit(ClientSession session, String path, ObjectNode request, JsonNode preview) {
+    return submit(session, confirmation.bind(session, path, preview), request);
+  }
+
   /** A lost response must not look like a failure, or a script might switch over twice. */
   static JsonNode submit(ClientSession session, String path, ObjectNode request) {
     try {

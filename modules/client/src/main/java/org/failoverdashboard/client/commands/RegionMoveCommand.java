@@ -34,7 +34,7 @@ abstract class RegionMoveCommand extends PlannedCommand {
 
   @Override
   final ExitStatus start(ClientSession session, ObjectNode request, JsonNode preview) {
-    return follower.followNew(session, submit(session, path(), request), Progress::ofMove);
+    return follower.followNew(session, submit(session, path(), request, preview), Progress::ofMove);
   }
 
   @Command(

@@ -17,23 +17,16 @@ final class ResumeCommand extends ChangeCommand {
 
   @Override
   protected ExitStatus run(ClientSession session) {
-    confirmPreview(session);
+    JsonNode preview =
+        confirmFailover(
+            session,
+            ApiClient.path("clusters", cluster, "resume-preview"),
+            "Resume " + cluster + " and fail over?");
     return apply(
         session,
         ApiClient.path("clusters", cluster),
-        "resume",
+        confirmation.bind(session, "resume", preview),
         JsonTrees.object(),
         "resume " + cluster);
-  }
-
-  /** Asks only on a terminal, so that scripts need no {@code --yes}. */
-  private void confirmPreview(ClientSession session) {
-    JsonNode preview = session.api().get(ApiClient.path("clusters", cluster, "resume-preview"));
-    session.terminal().printError(preview.path("summary").asText());
-    if (preview.path("fails_over").asBoolean()
-        && !confirmation.dryRun
-        && session.terminal().interactive()) {
-      confirmation.require(session, "Resume " + cluster + " and fail over?");
-    }
   }
 }

@@ -106,7 +106,11 @@ final class SwitchoverCommand extends OperationCommand {
     }
     request.put("at", scheduledAt.toString()).put("window_minutes", windowMinutes);
     session.printResult(
-        submit(session, ApiClient.path("clusters", cluster, "scheduled-switchovers"), request),
+        submit(
+            session,
+            ApiClient.path("clusters", cluster, "scheduled-switchovers"),
+            request,
+            preview),
         "\nScheduled for " + scheduledAt + ".");
     return ExitStatus.OK;
   }
