@@ -2,6 +2,7 @@
 
 import { on, place } from "../lib/dom.js";
 import { prefer, setting } from "../lib/settings.js";
+import { startDialogRules } from "./dialogs.js";
 
 const THEMES = ["system", "light", "dark"];
 
@@ -10,8 +11,7 @@ export function startDisplay() {
   for (const input of dialog.querySelectorAll("input[type=radio]")) input.checked = setting(input.name) === input.value;
   on("change", "input[type=radio]", (input) => prefer(input.name, input.value), dialog);
   on("click", "[data-do=display]", () => dialog.showModal());
-  on("click", "[data-do=close]", (button) => button.closest("dialog").close());
-  on("click", "dialog", (element, { target }) => target === element && element.close());
+  startDialogRules();
 }
 
 export function nextTheme() {

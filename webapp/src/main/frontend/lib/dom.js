@@ -84,10 +84,14 @@ const sameSign = (a, b) => a === b || (Array.isArray(a) && Array.isArray(b) && a
 function align(parent, wanted) {
   // Siblings can share a key, as two findings of one check do. They are matched in order.
   const keyed = new Map();
-  for (const child of parent.children) if (child.dataset?.key) keyed.set(child.dataset.key, [...(keyed.get(child.dataset.key) ?? []), child]);
+  for (const child of parent.children) {
+    const key = keyOf(child);
+    if (key) keyed.set(key, [...(keyed.get(key) ?? []), child]);
+  }
   let here = parent.firstChild;
   for (const next of [...wanted.childNodes]) {
-    const same = next.dataset?.key ? keyed.get(next.dataset.key)?.shift() : alike(here, next) ? here : null;
+    const key = keyOf(next);
+    const same = key ? keyed.get(key)?.shift() : alike(here, next) ? here : null;
     if (!same) {
       parent.insertBefore(next, here);
       continue;
@@ -103,7 +107,27 @@ function align(parent, wanted) {
   }
 }
 
-const alike = (a, b) => a && a.nodeType === b.nodeType && a.nodeName === b.nodeName && !a.dataset?.key;
+const alike = (a, b) => a && a.nodeType === b.nodeType && a.nodeName === b.nodeName && !keyOf(a);
+
+/** A control holds the user's input, so it must never be reused for another one. */
+function keyOf(node) {
+  const key = node.dataset?.key;
+  if (key) return key;
+  switch (node.nodeName) {
+    case "OPTION":
+      return `option ${node.value}`;
+    case "INPUT":
+    case "SELECT":
+    case "TEXTAREA":
+      return node.name && `${node.type} ${node.name} ${node.type === "checkbox" || node.type === "radio" ? node.value : ""}`;
+    case "DIV": {
+      const control = node.classList.contains("field") && node.querySelector("[name]");
+      return control && `field ${control.getAttribute("name")}`;
+    }
+    default:
+      return null;
+  }
+}
 
 function update(have, want) {
   if (have.nodeType === Node.TEXT_NODE) {
@@ -118,7 +142,18 @@ function update(have, want) {
     if (!want.hasAttribute(name) && name !== "open" && name !== "tabindex") have.removeAttribute(name);
   }
   // Leaves content owned by other code, such as a chart, untouched.
-  if (!want.hasAttribute("data-foreign")) align(have, want);
+  if (want.hasAttribute("data-foreign")) return;
+  if (have.nodeName === "SELECT" && have.name && have.selectedIndex >= 0) alignOptions(have, want);
+  else align(have, want);
+}
+
+/** Keeps the selection. A selected option that is no longer offered stays, and is marked. */
+function alignOptions(have, want) {
+  const { value, text, dataset } = have.selectedOptions[0];
+  const label = dataset.label ?? text;
+  if (![...want.options].some((option) => option.value === value)) want.append(h("option", { value, "data-label": label }, `${label}, no longer available`));
+  align(have, want);
+  if (have.value !== value) have.value = value;
 }
 
 /** Adds a delegated event listener. The callback receives the element that matches the selector. */

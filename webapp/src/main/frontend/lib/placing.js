@@ -1,7 +1,7 @@
 // Submits an operation and tracks it to completion.
 
 /** Statuses that reject the operation itself. Other errors say nothing about an earlier attempt. */
-const ABOUT_THE_ORDER = new Set([400, 404, 409]);
+const ABOUT_THE_ORDER = new Set([400, 404, 409, 412]);
 const UNDER_WAY = new Set(["AWAITS_APPROVAL", "WAITING", "RUNNING"]);
 /** Polling interval. */
 const STEP_MS = 400;
@@ -20,6 +20,8 @@ export class Placing {
   /** The unanswered request and its idempotency key. */
   #sent = null;
   #followed = false;
+  /** Whether a response is awaited. */
+  sending = false;
   /** The operation as reported by the server; null until it is accepted. */
   operation = null;
   /** The last submission or polling error. */
@@ -44,31 +46,29 @@ export class Placing {
     return this.#sent !== null;
   }
 
-  /** Whether the request is pending or its operation is running. */
-  get underWay() {
-    return this.pending || underWay(this.operation);
+  /** The REST path of the operation and its dry run. */
+  get rest() {
+    return `/clusters/${encodeURIComponent(this.#cluster)}/${this.#kind}`;
   }
 
-  send(order, headers = {}) {
-    return this.#ask(`/clusters/${encodeURIComponent(this.#cluster)}/${this.#kind}`, {
-      method: "POST",
-      headers: { "Content-Type": "application/json", ...headers },
-      body: JSON.stringify(order),
-    });
-  }
-
-  /** Submits the request. An unanswered request is resent unchanged and the argument is ignored. */
-  async place(order) {
-    this.#sent ??= { order, key: crypto.randomUUID?.() ?? String(Math.random()) };
+  /**
+   * Submits the request. An unanswered request is resent unchanged and the arguments are ignored.
+   * @param rest the path, with any precondition
+   */
+  async place(order, rest = this.rest) {
+    this.#sent ??= { order, rest, key: crypto.randomUUID?.() ?? String(Math.random()) };
     this.refusal = null;
+    this.sending = true;
     try {
-      const { operation } = await this.send(this.#sent.order, { "Idempotency-Key": this.#sent.key });
+      const headers = { "Content-Type": "application/json", "Idempotency-Key": this.#sent.key };
+      const { operation } = await this.#ask(this.#sent.rest, { method: "POST", headers, body: JSON.stringify(this.#sent.order) });
       this.operation = operation;
       this.unknown = false;
     } catch (refusal) {
       this.refusal = refusal;
       this.unknown = lost(refusal) || (this.unknown && !ABOUT_THE_ORDER.has(refusal.status));
     }
+    this.sending = false;
     if (!this.unknown) this.#sent = null;
   }
 

@@ -1,7 +1,7 @@
 // Creates, lists and cancels scheduled switchovers.
 
 import { h, on, show } from "../lib/dom.js";
-import { field, moment, until } from "../lib/format.js";
+import { capitalized, field, moment, until } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { ask, clusterPath } from "../lib/links.js";
 import { written } from "../lib/past.js";
@@ -103,6 +103,13 @@ class CallOff extends Reasoned {
   }
 }
 
+const isPossible = ({ outcome }) => outcome === "SWITCH_OVER";
+
+const switchoverNow = (decision, nodes) =>
+  isPossible(decision)
+    ? h("p", null, `A switchover now would promote ${decision.would_promote ?? "the best standby"}.`)
+    : h("p", { class: "doubt" }, "Only a switchover that is possible now can be scheduled. ", capitalized(decision.reason, nodes.map(({ name }) => name)), ".");
+
 /** Dialog that schedules a switchover. */
 export class SetSwitchover extends Reasoned {
   /** @param cluster returns the current cluster state */
@@ -113,11 +120,14 @@ export class SetSwitchover extends Reasoned {
   told({ name, nodes, primary, opened }) {
     const standbys = nodes.filter((node) => node.name !== primary);
     const zone = setting("zone") === "utc" ? "UTC" : "local time";
+    const base = `/clusters/${encodeURIComponent(name)}`;
+    const request = { target: this.value("target") || null, override: overrides(this) };
     return {
       title: `Schedule a switchover of ${name}`, does: "Schedule",
       means: "The switchover starts at the scheduled time. If it is blocked, it is retried until the start window ends. It is then canceled, and an event records the reason.",
-      rest: `/clusters/${encodeURIComponent(name)}/scheduled-switchovers`,
-      body: { target: this.value("target") || null, at: written(this.value("at"), setting("zone")), window_minutes: Number(this.value("window") || WINDOWS[1][0]), override: overrides(this) },
+      rest: `${base}/scheduled-switchovers`,
+      preview: { rest: `${base}/switchover`, body: request, allows: isPossible, render: (decision) => switchoverNow(decision, nodes) },
+      body: { ...request, at: written(this.value("at"), setting("zone")), window_minutes: Number(this.value("window") || WINDOWS[1][0]) },
       fields: [
         h("div", { class: "field" }, h("label", { for: "set-at" }, `Start time (${zone})`), h("input", { type: "datetime-local", name: "at", id: "set-at", step: "1", value: field(Math.ceil((opened + QUARTER_MS / 3) / QUARTER_MS) * QUARTER_MS) })),
         h("div", { class: "field" }, h("label", { for: "set-window" }, "Start window"), h("select", { name: "window", id: "set-window" }, WINDOWS.map(([minutes, word]) => h("option", { value: minutes, selected: minutes === WINDOWS[1][0] }, word)))),

@@ -4,8 +4,10 @@ import { h, on, place, show } from "../lib/dom.js";
 import { bytes, clock, time } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { ask, clusterPath } from "../lib/links.js";
+import { Preview } from "../lib/preview.js";
 import { mayActSomewhere, mayAct } from "../lib/rights.js";
 import { candidate, list } from "./decisions.js";
+import { changeNotice, previewContent } from "./preview.js";
 
 const LOOK = { word: "Awaiting approval", icon: "stale", tone: "warning" };
 
@@ -58,48 +60,50 @@ function open(id) {
     dialog = h("dialog", { class: "order", "aria-labelledby": "approval-title", "data-order": "approval" });
     document.body.append(dialog);
     on("input", "[name=reason]", draw, dialog);
-    on("click", "[data-do=close]", () => dialog.close(), dialog);
+    on("click", "[data-do=accept-preview]", () => {
+      seen.preview.accept();
+      draw();
+      dialog.querySelector("[name=reason]").focus();
+    }, dialog);
     on("click", "[data-do=approve]", () => answer("approve"), dialog);
     on("click", "[data-do=deny]", () => answer("deny"), dialog);
     on("submit", "form", (form, event) => event.preventDefault(), dialog);
   }
-  seen = { id, item: null, refused: null, answered: null };
+  seen?.preview.stop();
+  seen = { id, preview: new Preview(ask, () => dialog.open, draw), sending: false, refused: null, answered: null };
+  seen.preview.watch({ rest: `/operations/${id}/approval`, allows: ({ yours, decision }) => !yours && decision.outcome === "FAIL_OVER" });
   show(dialog);
   draw();
   dialog.showModal();
-  look();
-}
-
-async function look() {
-  try {
-    seen.item = await ask(`/operations/${seen.id}/approval`);
-  } catch (refusal) {
-    seen.refused = refusal.message;
-  }
-  draw();
 }
 
 const reason = () => dialog.querySelector("[name=reason]")?.value.trim() ?? "";
 
 async function answer(how) {
+  const review = seen;
+  const { id, preview, sending } = review;
+  if (sending) return;
+  review.sending = true;
+  preview.stop();
   try {
-    await ask(`/operations/${seen.id}/${how}`, {
+    // A denial is safe whatever has changed.
+    await ask(how === "approve" ? preview.bind(`/operations/${id}/approve`) : `/operations/${id}/deny`, {
       method: "POST",
       headers: { "Content-Type": "application/json" },
-      body: JSON.stringify({ reason: reason(), bytes_at_risk: seen.item?.bytes_at_risk ?? null }),
+      body: JSON.stringify({ reason: reason(), bytes_at_risk: preview.value?.bytes_at_risk ?? null }),
     });
-    seen.answered = how === "approve" ? "Approved. The failover is starting." : "Denied. The failover will not run.";
-    seen.refused = null;
+    review.answered = how === "approve" ? "Approved. The failover is starting." : "Denied. The failover will not run.";
     load();
   } catch (refusal) {
-    seen.refused = refusal.message;
-    await look();
+    review.refused = preview.refused(refusal) ? null : refusal.message;
   }
+  review.sending = false;
   draw();
 }
 
 function draw() {
-  const { item, refused, answered } = seen;
+  const { preview, refused, answered } = seen;
+  const item = preview.value;
   show(
     dialog,
     h("header", null, h("h2", { id: "approval-title" }, `Review the forced failover of ${item?.operation.cluster ?? "a cluster"}`), h("button", { type: "button", class: "button", "data-do": "close" }, "Close")),
@@ -109,18 +113,19 @@ function draw() {
           "form",
           { class: "fields" },
           refused && h("p", { class: "ui-messages-error wide", role: "alert" }, refused),
-          h("section", { class: "wide rehearsed", "aria-live": "polite", "aria-label": "Preview" }, item ? told(item) : h("p", { class: "quiet" }, "Loading preview …")),
+          h("section", { class: "wide rehearsed", "data-key": "preview", "aria-live": "polite", "aria-label": "Preview" }, previewContent(preview, told)),
           h("div", { class: "field wide" }, h("label", { for: "approval-reason" }, "Reason (required for the audit log)"), h("textarea", { name: "reason", id: "approval-reason", rows: "2", required: true })),
           h(
             "div",
-            { class: "buttons wide" },
-            h("button", { type: "button", class: "button danger", "data-do": "approve" }, "Approve and accept data loss"),
-            h("button", { type: "button", class: "button", "data-do": "deny" }, item?.yours ? "Withdraw request" : "Deny"),
+            { class: "buttons wide", "data-key": "buttons" },
+            changeNotice(preview),
+            h("button", { type: "button", class: "button danger", "data-do": "approve", "data-key": "approve" }, "Approve and accept data loss"),
+            h("button", { type: "button", class: "button", "data-do": "deny", "data-key": "deny" }, item?.yours ? "Withdraw request" : "Deny"),
           ),
         ),
   );
   const [approve, deny] = ["approve", "deny"].map((what) => dialog.querySelector(`[data-do=${what}]`));
-  if (approve) approve.disabled = !item || item.yours || reason() === "" || item.decision.outcome !== "FAIL_OVER";
+  if (approve) approve.disabled = !preview.ready || reason() === "";
   if (deny) deny.disabled = reason() === "";
 }
 

@@ -2,11 +2,10 @@
 
 import { moment } from "../frame/frame.js";
 import { h } from "../lib/dom.js";
-import { ask } from "../lib/links.js";
 import { maintained, toMaintain } from "../lib/nodes.js";
 import { written } from "../lib/past.js";
 import { setting } from "../lib/settings.js";
-import { Reasoned } from "./reasoned.js";
+import { Reasoned, summaryAt } from "./reasoned.js";
 
 const clusterRest = ({ name }) => `/clusters/${encodeURIComponent(name)}`;
 
@@ -28,35 +27,18 @@ function ending(dialog, kind) {
 
 /** Dialog that pauses or resumes a cluster. */
 export class Pause extends Reasoned {
-  #preview = null;
-
   /** @param cluster returns the current cluster state */
   constructor(cluster) {
     super("pause", cluster);
   }
 
-  open() {
-    this.#preview = null;
-    super.open();
-  }
-
-  #effectOfResume(cluster) {
-    if (!this.#preview) this.#loadPreview(cluster);
-    const { summary, fails_over: failsOver } = this.#preview;
-    return h("p", { class: "wide", "data-key": "preview", "aria-live": "polite" }, failsOver ? h("b", null, summary) : summary);
-  }
-
-  async #loadPreview(cluster) {
-    const preview = (this.#preview = { summary: "Checking whether a failover would start …" });
-    Object.assign(preview, await ask(`${clusterRest(cluster)}/resume-preview`).catch(({ message }) => ({ summary: `A failover may start. The check failed: ${message}` })));
-    this.draw();
-  }
-
   told(cluster) {
-    const does = cluster.paused ? "Resume automatic actions" : "Pause automatic actions";
-    const { fields, until } = cluster.paused ? { fields: this.#effectOfResume(cluster) } : ending(this, "pause");
+    const title = cluster.paused ? "Resume automatic actions" : "Pause automatic actions";
+    const rest = `${clusterRest(cluster)}/${cluster.paused ? "resume" : "pause"}`;
+    const { fields, until } = cluster.paused ? {} : ending(this, "pause");
+    const danger = this.previewed?.fails_over;
     return {
-      fields, body: { until }, does, title: `${does}: ${cluster.name}`, rest: `${clusterRest(cluster)}/${cluster.paused ? "resume" : "pause"}`,
+      fields, body: { until }, rest, preview: summaryAt(`${rest}-preview`), danger, does: danger ? "Resume and fail over" : title, title: `${title}: ${cluster.name}`,
       means: cluster.paused ? "Automatic actions resume according to the policy. If Patroni manages the cluster, Patroni is resumed too." : "Monitoring continues, but the primary cannot be replaced, automatically or manually, until you resume. If Patroni manages the cluster, Patroni is paused too. CloudNativePG is not paused.",
     };
   }
@@ -81,9 +63,11 @@ export class Maintenance extends Reasoned {
     const node = toMaintain(cluster, this.value("node") || this.#meant);
     const over = maintained(node);
     const { fields, until } = over ? {} : ending(this, "maintenance");
+    const rest = `${clusterRest(cluster)}/nodes/${encodeURIComponent(node.name)}/maintenance`;
+    const danger = over && this.previewed?.fails_over;
     return {
-      title: `Maintenance: ${cluster.name}`, does: over ? "End maintenance" : "Start maintenance",
-      rest: `${clusterRest(cluster)}/nodes/${encodeURIComponent(node.name)}/maintenance`, body: { on: !over, until },
+      title: `Maintenance: ${cluster.name}`, danger, does: danger ? "End maintenance and fail over" : over ? "End maintenance" : "Start maintenance",
+      rest, body: { on: !over, until }, preview: summaryAt(`${rest}-preview?on=${!over}`),
       means: over ? "Automatic actions apply to the node again." : "Monitoring continues. A standby in maintenance is not promoted, detached or repointed. A primary in maintenance is not failed over.",
       fields: [h("div", { class: "field wide" }, h("label", { for: "maintenance-node" }, "Node"), h("select", { name: "node", id: "maintenance-node" }, cluster.nodes.map((each) =>
         h("option", { value: each.name, selected: each === node }, `${each.name} (${each.region})${maintained(each) ? ", in maintenance" : ""}`)))), fields],
@@ -101,6 +85,7 @@ export class TakeOver extends Reasoned {
   told(cluster) {
     return {
       title: `Take over management of ${cluster.name}`, does: "Take over", rest: `${clusterRest(cluster)}/take-over`, body: {},
+      preview: summaryAt(`${clusterRest(cluster)}/take-over-preview`),
       means: "This installation starts managing the cluster in 90 seconds. The other installation then only monitors it. It learns of the change through a node that accepts writes. If no node accepts writes, stop the other installation first.",
     };
   }

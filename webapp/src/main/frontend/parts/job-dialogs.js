@@ -2,44 +2,25 @@
 
 import { h } from "../lib/dom.js";
 import { badge } from "../lib/icons.js";
-import { ask } from "../lib/links.js";
 import { overrideFields, overrides } from "./overrides.js";
 import { Reasoned } from "./reasoned.js";
 
 const BLOCKED = { word: "Blocked", icon: "down", tone: "failed" };
 const NOTE = { word: "Note", icon: "warning", tone: "warning" };
 
+/** A plan checks every host, so it is refreshed less often than other previews. */
+const REFRESH_MS = 10_000;
+
 /** Shows the dry run of the request that a subclass returns from request(subject). */
 class Planned extends Reasoned {
-  #dryRun = null;
-
-  open() {
-    this.#dryRun = null;
-    super.open();
-  }
-
   told(subject) {
     const request = this.request(subject);
-    const body = JSON.stringify({ ...request.body, dry_run: true, reason: "dry run" });
-    if (body !== this.#dryRun?.body) this.#load(request.rest, body);
-    const { plan } = this.#dryRun;
-    const content = plan
-      ? [h("ol", null, plan.steps.map(({ description }) => h("li", null, description))), plan.blockers.map(line(BLOCKED)), plan.warnings.map(line(NOTE))]
-      : "Checking …";
-    return { ...request, fields: [request.fields, h("div", { class: "rehearsed job-plan wide", "data-key": "plan", "aria-live": "polite" }, content)] };
-  }
-
-  wrong() {
-    return this.#dryRun.plan ? null : "Wait for the plan.";
-  }
-
-  async #load(rest, body) {
-    const dryRun = (this.#dryRun = { body, plan: null });
-    dryRun.plan = await ask(rest, { method: "POST", headers: { "Content-Type": "application/json" }, body })
-      .catch(({ message }) => ({ steps: [], blockers: [message], warnings: [] }));
-    this.draw();
+    return { ...request, preview: { rest: request.rest, body: request.body, refreshMs: REFRESH_MS, allows: ({ blockers }) => blockers.length === 0, render: plan } };
   }
 }
+
+const plan = ({ steps, blockers, warnings }) =>
+  h("div", { class: "rehearsed job-plan" }, h("ol", null, steps.map(({ description }) => h("li", null, description))), blockers.map(line(BLOCKED)), warnings.map(line(NOTE)));
 
 const line = (look) => (text) => h("p", null, badge(look), " ", text);
 
@@ -67,7 +48,7 @@ export class Restart extends Planned {
 export class Rebuild extends Planned {
   request({ base, value: node }) {
     return {
-      title: `Rebuild ${node}`, does: "Replace its data", rest: `${base}/nodes/${encodeURIComponent(node)}/rebuild`, body: {},
+      title: `Rebuild ${node}`, does: "Replace its data", danger: true, rest: `${base}/nodes/${encodeURIComponent(node)}/rebuild`, body: {},
       means: "The rejoin command stops the node, restores a backup or copies the primary, and starts the node as a standby.",
     };
   }

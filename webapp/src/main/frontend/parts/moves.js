@@ -4,7 +4,7 @@ import { h } from "../lib/dom.js";
 import { duration, millis, plural } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { rpo } from "../lib/incidents.js";
-import { ask, clusterPath, incidentPath, path } from "../lib/links.js";
+import { clusterPath, incidentPath, path } from "../lib/links.js";
 import { phaseWord } from "../lib/words.js";
 import { overrideFields, overrides } from "./overrides.js";
 import { Reasoned } from "./reasoned.js";
@@ -87,13 +87,13 @@ const ORDERS = {
   },
 };
 
+/** The preview covers every cluster of the region, so it is refreshed less often than others. */
+const PREVIEW_REFRESH_MS = 5_000;
+
 export class MoveOrder extends Reasoned {
   #kind;
   #region;
-  /** Request fields other than the reason. */
-  #body = {};
-  /** Renders the preview; null while it is loading. */
-  #foreseen = null;
+  #together = false;
   #hasBlocked = false;
   #domain = { name: "", regions: 1 };
 
@@ -117,42 +117,18 @@ export class MoveOrder extends Reasoned {
    * @param domain the failure domain's name and number of regions
    */
   open(together, domain) {
-    this.#body = together ? { failure_domain: true } : {};
+    this.#together = together;
     this.#domain = domain;
     this.#hasBlocked = false;
     super.open();
-    this.#foresee();
   }
 
-  /** Reloads the preview when an option changes. */
-  draw() {
-    const reach = this.value("reach");
-    const chosen = {
-      failure_domain: reach === "" ? this.#body.failure_domain : reach === "domain" || undefined,
+  /** Returns the request without its reason. */
+  #body() {
+    return {
+      failure_domain: this.#together || this.value("reach") === "domain" || undefined,
       override: overrides(this, this.value("pause") === "long" && "long-pause"),
     };
-    if (JSON.stringify(chosen) !== JSON.stringify(this.#body)) {
-      this.#body = chosen;
-      this.#foresee();
-    }
-    super.draw();
-  }
-
-  /** Responses to superseded requests are ignored. */
-  async #foresee() {
-    const asked = this.#body;
-    this.#foreseen = null;
-    let foreseen;
-    try {
-      const preview = await ask(this.#rest, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ ...asked, dry_run: true }) });
-      this.#hasBlocked ||= preview.clusters.some(({ blocked_by: reason }) => reason !== null);
-      foreseen = () => foresight(preview, ORDERS[this.#kind].none);
-    } catch ({ message }) {
-      foreseen = () => h("p", { class: "ui-messages-error", role: "alert" }, message);
-    }
-    if (asked !== this.#body) return;
-    this.#foreseen = foreseen;
-    this.draw();
   }
 
   #reach() {
@@ -175,10 +151,13 @@ export class MoveOrder extends Reasoned {
   }
 
   told() {
-    const { title, does, means } = ORDERS[this.#kind];
+    const { title, does, means, none } = ORDERS[this.#kind];
+    const body = this.#body();
+    this.#hasBlocked ||= this.previewed?.clusters.some(({ blocked_by: reason }) => reason !== null);
     return {
-      title: `${title}: ${this.#region}${this.#body.failure_domain ? " with its failure domain" : ""}`, does, means, rest: this.#rest, body: this.#body,
-      fields: [this.#reach(), this.#pause(), this.#kind !== "drill" && this.#hasBlocked && overrideFields(this.#kind), h("section", { class: "wide", "aria-live": "polite", "aria-label": "Preview" }, this.#foreseen?.() ?? h("p", { class: "quiet" }, "Loading preview …"))],
+      title: `${title}: ${this.#region}${body.failure_domain ? " with its failure domain" : ""}`, does, means, rest: this.#rest, body,
+      fields: [this.#reach(), this.#pause(), this.#kind !== "drill" && this.#hasBlocked && overrideFields(this.#kind)],
+      preview: { rest: this.#rest, body, refreshMs: PREVIEW_REFRESH_MS, render: (preview) => foresight(preview, none) },
     };
   }
 

@@ -5,7 +5,9 @@ import { capitalized, millis } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { ask, incidentPath } from "../lib/links.js";
 import { Placing } from "../lib/placing.js";
+import { Preview } from "../lib/preview.js";
 import { candidate, list } from "./decisions.js";
+import { changeNotice, previewContent } from "./preview.js";
 import { progress } from "./progress.js";
 import { remedies } from "./remedies.js";
 
@@ -35,27 +37,18 @@ const KINDS = {
   },
 };
 
-/** Refresh interval of the preview. */
-const AGAIN_MS = 2_500;
-
-/** Timeout before an unanswered preview request is repeated. */
-const TIMEOUT_MS = 15_000;
-
 export class Order {
   #kind;
   #words;
   #cluster;
   #elsewhere;
   #dialog;
-  #decision = null;
-  #refused = null;
+  #preview = null;
   #placing = null;
-  #asked = 0;
-  /** Sequence number of the last answered request. */
-  #answeredLast = 0;
-  #askedAt = 0;
   /** Overridden blockers. They are kept here because the dry run no longer lists them. */
   #lifted = new Map();
+  /** The order of the blockers at the last override. A checkbox must not move when it is ticked. */
+  #listed = [];
 
   /**
    * Creates the dialog.
@@ -69,14 +62,20 @@ export class Order {
     this.#elsewhere = elsewhere;
     this.#dialog = h("dialog", { class: "order", "aria-labelledby": `${kind}-title`, "data-order": kind });
     place("dialogs").append(this.#dialog);
-    on("change", "[name=target]", () => this.#rehearse(), this.#dialog);
+    on("change", "[name=target]", () => this.#watch(), this.#dialog);
     on("change", "[name=override]", (box) => this.#lift(box), this.#dialog);
     on("input", "[name=reason], [name=confirm]", () => this.#draw(), this.#dialog);
-    on("click", "[data-do=order]", () => this.#place(), this.#dialog);
+    on("click", "[data-do=accept-preview]", () => {
+      this.#preview.accept();
+      this.#draw();
+      this.#dialog.querySelector("[data-do=order]").focus();
+    }, this.#dialog);
     // Another operation replaces this dialog. A prerequisite such as resuming leaves it open.
     on("click", "[data-instead]", () => this.#dialog.close(), this.#dialog);
-    on("submit", "form", (form, event) => event.preventDefault(), this.#dialog);
-    setInterval(() => this.#dialog.open && this.#isAnswered() && this.#rehearse(), AGAIN_MS);
+    on("submit", "form", (form, event) => {
+      event.preventDefault();
+      this.#place();
+    }, this.#dialog);
   }
 
   /**
@@ -84,18 +83,23 @@ export class Order {
    * @param node the standby to preselect; by default the best one
    */
   open(node = "") {
-    if (!this.#placing?.underWay) this.#begin();
+    // An earlier operation may have finished while the dialog was closed, so only the server can name a running one.
+    if (!this.#placing?.pending) this.#begin();
     this.#draw();
     this.#dialog.showModal();
     const target = this.#dialog.querySelector("[name=target]:enabled");
     if (target && [...target.options].some(({ value }) => value === node)) target.value = node;
     target?.focus();
-    this.#rehearse();
-    this.#follow();
+    if (!this.#placing.pending) this.#watch();
   }
 
   #begin() {
-    this.#decision = this.#refused = null;
+    this.#preview?.stop();
+    this.#preview = new Preview(ask, () => this.#dialog.open && !this.#placing.operation, () => {
+      this.#draw();
+      // The first node that can be designated selects itself, without a change event.
+      this.#watch();
+    });
     this.#placing = new Placing(ask, this.#cluster().name, this.#kind);
     this.#lifted.clear();
     show(this.#dialog);
@@ -106,82 +110,71 @@ export class Order {
     return this.#dialog.querySelector(`[name=${name}]`)?.value.trim() ?? "";
   }
 
-  #form(dryRun) {
-    return {
-      target: this.#value("target") || null,
-      reason: this.#value("reason") || (dryRun ? "rehearsal" : null),
-      dry_run: dryRun,
-      override: [...this.#lifted.keys()],
-    };
+  /** Returns the request without its reason. */
+  #request() {
+    return { target: this.#value("target") || null, override: [...this.#lifted.keys()] };
+  }
+
+  #watch() {
+    this.#preview.watch({ rest: this.#placing.rest, body: this.#request(), allows: (decision) => this.#allows(decision) });
+    this.#draw();
   }
 
   #lift({ value, checked }) {
-    const obstacle = this.#decision.obstacles.find(({ lift }) => lift === value);
+    const obstacle = this.#preview.value.obstacles.find(({ lift }) => lift === value);
+    this.#listed = this.#obstacles().map(({ id }) => id);
     if (!checked) this.#lifted.delete(value);
     else if (obstacle) this.#lifted.set(value, obstacle);
-    this.#rehearse();
+    this.#watch();
   }
 
   /** Returns all blockers, including overridden ones. */
   #obstacles() {
-    const rest = this.#decision.obstacles.filter(({ lift }) => !this.#lifted.has(lift));
-    return [...this.#lifted.values(), ...rest];
-  }
-
-  /** Polling waits for each response. Otherwise every request on a slow network would be superseded. */
-  #isAnswered() {
-    return this.#answeredLast === this.#asked || performance.now() - this.#askedAt > TIMEOUT_MS;
-  }
-
-  /** Responses to superseded requests are ignored. */
-  async #rehearse() {
-    if (this.#placing.pending || this.#placing.operation) return;
-    const asked = ++this.#asked;
-    this.#askedAt = performance.now();
-    try {
-      const decision = await this.#placing.send(this.#form(true));
-      if (asked !== this.#asked) return;
-      this.#answeredLast = asked;
-      this.#decision = decision;
-      this.#refused = null;
-    } catch (refusal) {
-      if (asked !== this.#asked) return;
-      this.#answeredLast = asked;
-      this.#refused = refusal;
-    }
-    this.#draw();
+    const rest = this.#preview.value.obstacles.filter(({ lift }) => !this.#lifted.has(lift));
+    const position = ({ id }) => (this.#listed.includes(id) ? this.#listed.indexOf(id) : this.#listed.length);
+    return this.#lifted.size === 0 ? rest : [...this.#lifted.values(), ...rest].sort((a, b) => position(a) - position(b));
   }
 
   async #place() {
-    if (!this.#ready()) return;
-    this.#answeredLast = ++this.#asked;
-    const placed = this.#placing.place(this.#form(false));
+    const placing = this.#placing;
+    if (placing.sending || !this.#ready()) return;
+    this.#preview.stop();
+    const placed = placing.place({ ...this.#request(), reason: this.#value("reason") }, this.#preview.bind(placing.rest));
     this.#draw();
     await placed;
+    if (placing.refusal && !placing.pending && this.#preview.refused(placing.refusal)) placing.refusal = null;
     this.#follow();
   }
 
   #follow() {
+    const placing = this.#placing;
     this.#draw();
-    this.#placing.follow(() => this.#dialog.open, () => this.#draw());
+    placing.follow(() => this.#dialog.open && placing === this.#placing, () => this.#draw());
   }
 
   /** A pending request can always be resent, regardless of the current preview. */
   #ready() {
     if (this.#placing.pending) return true;
     const named = this.#kind !== "failover" || this.#value("confirm") === this.#cluster().name;
-    return named && this.#value("reason") !== "" && !this.#refused && this.#allowed();
+    return named && this.#value("reason") !== "" && this.#preview.ready;
   }
 
   /** Returns whether the dry run succeeded with no remaining blockers. */
-  #allowed() {
-    return this.#decision?.outcome === this.#words.does && this.#decision.obstacles.length === 0;
+  #allows({ outcome, obstacles }) {
+    return outcome === this.#words.does && obstacles.length === 0;
   }
 
   #wrong(field) {
-    const errors = [this.#placing.refusal, this.#refused].flatMap((refusal) => refusal?.errors ?? []);
+    const errors = [this.#placing.refusal, this.#preview.error].flatMap((refusal) => refusal?.errors ?? []);
     const error = errors.find((each) => each.field.startsWith(field));
-    return error && h("span", { class: "ui-message-error", role: "alert" }, error.reason);
+    return error && fieldError(error.reason);
+  }
+
+  /** Warns if the selected node can no longer be chosen. */
+  #wrongTarget(offered) {
+    const target = this.#value("target");
+    if (target === "" || offered.includes(target)) return this.#wrong("target");
+    return fieldError(`${target} ${target === this.#cluster().primary ? "is now the primary" : "can no longer be selected"}. Choose another node.`);
   }
 
   #draw() {
@@ -199,10 +192,11 @@ export class Order {
 
   /** Lists the input that is still required. */
   #missing() {
-    if (this.#placing.pending || this.#refused || !this.#decision) return [];
-    if (this.#decision.obstacles.some(({ lift }) => !lift)) return [];
+    const { value: decision, error } = this.#preview;
+    if (this.#placing.pending || error || !decision) return [];
+    if (decision.obstacles.some(({ lift }) => !lift)) return [];
     return [
-      this.#decision.obstacles.some(({ lift }) => lift) && "override confirmation",
+      decision.obstacles.some(({ lift }) => lift) && "override confirmation",
       this.#kind === "failover" && this.#value("confirm") !== this.#cluster().name && "cluster name",
       this.#value("reason") === "" && "reason",
     ].filter(Boolean);
@@ -233,17 +227,21 @@ export class Order {
     const { pending } = this.#placing;
     const { targets, any } = this.#words;
     return [
-      targets && field("target", "New primary", h("select", { name: "target", id: `${this.#kind}-target`, disabled: pending }, any && h("option", { value: "" }, "Best available standby"), targets(cluster).map((node) => h("option", { value: node.name }, `${node.name} (${node.region})`)), this.#elsewhere().map((other) => h("option", { value: other }, `Standby cluster ${other}`))), this.#wrong("target"), this.#kind),
-      this.#kind === "failover" && field("confirm", `Type ${name} to confirm`, h("input", { name: "confirm", id: `${this.#kind}-confirm`, autocomplete: "off", spellcheck: "false", readonly: pending }), null, this.#kind),
+      targets && field("target", "New primary", h("select", { name: "target", id: `${this.#kind}-target`, disabled: pending }, any && h("option", { value: "" }, "Best available standby"), targets(cluster).map((node) => h("option", { value: node.name }, `${node.name} (${node.region})`)), this.#elsewhere().map((other) => h("option", { value: other }, `Standby cluster ${other}`))), this.#wrongTarget([...targets(cluster).map((node) => node.name), ...this.#elsewhere()]), this.#kind),
+      this.#kind === "failover" && field("confirm", `Type ${name} to confirm`, h("input", { name: "confirm", id: `${this.#kind}-confirm`, autocomplete: "off", autocapitalize: "off", autocorrect: "off", spellcheck: "false", readonly: pending }), null, this.#kind),
       h("div", { class: "field wide" }, h("label", { for: `${this.#kind}-reason` }, "Reason (required for the audit log)"), h("textarea", { name: "reason", id: `${this.#kind}-reason`, rows: "2", required: true, readonly: pending }), this.#wrong("reason")),
     ];
   }
 
   #rehearsed() {
-    if (this.#refused && this.#refused.errors.length === 0) return [h("p", { class: "ui-messages-error", role: "alert" }, this.#refused.message)];
-    if (!this.#decision) return [h("p", { class: "quiet" }, "Loading preview …")];
-    const decision = this.#decision;
-    const allowed = this.#allowed();
+    const { value, error } = this.#preview;
+    // Field errors are shown next to their fields. The previous decision no longer applies then.
+    if (value && error?.errors.length > 0) return this.#decided({ candidates: [] });
+    return previewContent({ value, error }, (decision) => this.#decided(decision));
+  }
+
+  #decided(decision) {
+    const allowed = this.#allows(decision);
     return [
       h("p", null, badge(allowed ? { word: "Ready to run", icon: "healthy", tone: "good" } : { word: "Not possible", icon: "rejecting", tone: "warning" }), " ", h("b", null, allowed ? headline(decision) : "in the current state")),
       decision.loss && h("p", { class: decision.loss_excluded === false ? "doubt" : "quiet" }, decision.loss),
@@ -273,10 +271,19 @@ export class Order {
 
   #end() {
     const missing = this.#missing();
-    return h("div", { class: "buttons wide" }, missing.length > 0 && h("span", { class: "quiet", "data-key": "missing" }, `Required: ${missing.join(", ")}`), h("button", { type: "submit", class: this.#words.style, "data-do": "order" }, this.#words.title), h("button", { type: "button", class: "button", "data-do": "close" }, "Cancel"));
+    return h(
+      "div",
+      { class: "buttons wide" },
+      changeNotice(this.#preview),
+      missing.length > 0 && h("span", { class: "quiet", "data-key": "missing" }, `Required: ${missing.join(", ")}`),
+      h("button", { type: "submit", class: this.#words.style, "data-do": "order", "data-key": "submit" }, this.#words.title),
+      h("button", { type: "button", class: "button", "data-do": "close", "data-key": "cancel" }, "Cancel"),
+    );
   }
 }
 
 const headline = ({ would_promote: node, reason }) => (node ? `${node} becomes the primary` : reason);
+
+const fieldError = (text) => h("span", { class: "ui-message-error", role: "alert" }, text);
 
 const field = (name, label, input, wrong, kind) => h("div", { class: "field" }, h("label", { for: `${kind}-${name}` }, label), input, wrong);

@@ -3,11 +3,14 @@
 import { h, on, show } from "../lib/dom.js";
 import { ask } from "../lib/links.js";
 import { written } from "../lib/past.js";
+import { Preview } from "../lib/preview.js";
 import { setting } from "../lib/settings.js";
+import { changeNotice, previewContent } from "./preview.js";
 
 /**
  * Asks for a reason and submits the request. Subclasses implement told(subject), which returns { title, does: the
- * button label, means: the description, rest: the REST path, body, fields: extra inputs }. sent(answer) receives the
+ * button label, means: the description, rest: the REST path, body, fields: extra inputs, danger: whether data may be
+ * lost, preview }. The optional preview is a request for Preview.watch, with render(value). sent(answer) receives the
  * response. The subject is captured on opening, so concurrent changes cannot alter what the button does.
  */
 export class Reasoned {
@@ -17,6 +20,8 @@ export class Reasoned {
   #subject = null;
   #refused = null;
   #asked = null;
+  #preview = null;
+  #sending = false;
 
   /**
    * Creates the dialog.
@@ -29,15 +34,23 @@ export class Reasoned {
     this.#dialog = h("dialog", { class: "order", "aria-labelledby": `${kind}-title`, "data-order": kind });
     document.body.append(this.#dialog);
     on("change", "select", () => this.draw(), this.#dialog);
+    on("click", "[data-do=accept-preview]", () => {
+      this.#preview.accept();
+      this.draw();
+      this.#dialog.querySelector("[type=submit]").focus();
+    }, this.#dialog);
     on("submit", "form", (form, event) => {
       event.preventDefault();
-      this.#send();
+      if (!this.#sending) this.#send();
     }, this.#dialog);
   }
 
   open() {
     this.#refused = this.#asked = null;
+    this.#sending = false;
     this.#subject = this.#now();
+    this.#preview?.stop();
+    this.#preview = new Preview(ask, () => this.#dialog.open, () => this.draw());
     show(this.#dialog);
     this.draw();
     this.#dialog.showModal();
@@ -53,11 +66,16 @@ export class Reasoned {
     return this.#dialog.querySelector(`[name=${name}]`) !== null;
   }
 
+  /** The latest preview, or null. */
+  get previewed() {
+    return this.#preview.value;
+  }
+
   /** Renders the dialog. */
   draw() {
     const kind = this.#kind;
-    const { title, does, means, fields } = this.told(this.#subject);
-    // The key preserves the entered reason when other fields are added or removed.
+    const { title, does, means, fields, danger, preview } = this.told(this.#subject);
+    if (preview) this.#preview.watch(preview);
     show(
       this.#dialog,
       h("header", null, h("h2", { id: `${kind}-title` }, title), h("button", { type: "button", class: "button", "data-do": "close" }, "Close")),
@@ -66,8 +84,15 @@ export class Reasoned {
         { class: "fields", novalidate: true },
         h("p", { class: "quiet wide" }, means),
         fields,
-        h("div", { class: "field wide", "data-key": "reason" }, h("label", { for: `${kind}-reason` }, "Reason (required for the audit log)"), h("textarea", { name: "reason", id: `${kind}-reason`, rows: "2", required: true }), this.#refused && h("span", { class: "ui-message-error", role: "alert" }, this.#refused)),
-        h("div", { class: "buttons wide" }, h("button", { type: "submit", class: "button strong" }, does), h("button", { type: "button", class: "button", "data-do": "close" }, "Cancel")),
+        preview && h("section", { class: "wide", "data-key": "preview", "aria-live": "polite", "aria-label": "Preview" }, previewContent(this.#preview.loading ? {} : this.#preview, preview.render)),
+        h("div", { class: "field wide" }, h("label", { for: `${kind}-reason` }, "Reason (required for the audit log)"), h("textarea", { name: "reason", id: `${kind}-reason`, rows: "2", required: true }), this.#refused && h("span", { class: "ui-message-error", role: "alert" }, this.#refused)),
+        h(
+          "div",
+          { class: "buttons wide", "data-key": "buttons" },
+          changeNotice(this.#preview),
+          h("button", { type: "submit", class: danger ? "button danger" : "button strong", "data-key": "submit", disabled: Boolean(preview) && !this.#preview.ready }, does),
+          h("button", { type: "button", class: "button", "data-do": "close", "data-key": "cancel" }, "Cancel"),
+        ),
       ),
     );
   }
@@ -87,17 +112,27 @@ export class Reasoned {
   }
 
   async #send() {
+    const reason = this.value("reason");
+    this.#refused = this.wrong() ?? (reason === "" ? "Enter a reason." : null);
+    this.draw();
+    if (this.#refused) return;
+    const { rest, body, preview: previewed } = this.told(this.#subject);
+    const preview = this.#preview;
+    const reopened = () => preview !== this.#preview;
+    preview.stop();
+    this.#sending = true;
     try {
-      const reason = this.value("reason");
-      const wrong = this.wrong() ?? (reason === "" ? "Enter a reason." : null);
-      if (wrong) throw new Error(wrong);
-      const { rest, body } = this.told(this.#subject);
-      const answer = await ask(rest, { method: "POST", headers: { "Content-Type": "application/json", "Idempotency-Key": this.#key(reason) }, body: JSON.stringify({ ...body, reason }) });
-      this.#dialog.close();
+      const answer = await ask(preview.bind(rest), { method: "POST", headers: { "Content-Type": "application/json", "Idempotency-Key": this.#key(reason) }, body: JSON.stringify({ ...body, reason }) });
+      if (!reopened()) this.#dialog.close();
       this.sent(answer);
     } catch (refusal) {
-      this.#refused = refusal.errors?.[0]?.reason ?? refusal.message;
+      if (reopened()) return;
+      this.#sending = false;
+      this.#refused = previewed && preview.refused(refusal) ? null : (refusal.errors?.[0]?.reason ?? refusal.message);
       this.draw();
     }
   }
 }
+
+/** Returns the preview of an action whose effect the server states in a summary. */
+export const summaryAt = (rest) => ({ rest, render: ({ summary, fails_over: failsOver }) => h("p", { class: failsOver && "doubt" }, summary) });

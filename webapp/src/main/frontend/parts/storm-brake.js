@@ -1,6 +1,7 @@
 // Button and dialog that release the mass-failover circuit breaker.
 
 import { h, on } from "../lib/dom.js";
+import { capitalized } from "../lib/format.js";
 import { mayAct } from "../lib/rights.js";
 import { Reasoned } from "./reasoned.js";
 
@@ -14,6 +15,7 @@ class Release extends Reasoned {
   told() {
     return {
       title: "Release the mass-failover circuit breaker", does: "Release circuit breaker", rest: "/circuit-breaker/release",
+      preview: { rest: "/circuit-breaker", render: ({ reason }) => h("p", null, capitalized(reason, []), ".") },
       means: "Allows automatic failover of the currently failing clusters on all instances. First confirm that their primaries are down, and not just unreachable from Failover Dashboard. Later failures can trip the circuit breaker again.",
     };
   }

@@ -28,7 +28,7 @@ test("an unanswered request is resent with the same key", async () => {
   assert.equal(heard[3].reason, "first");
   assert.equal(different(heard, "reason"), 1);
   assert.equal(different(heard, "key"), 1);
-  assert.ok(!placing.unknown && !placing.pending && placing.underWay);
+  assert.ok(!placing.unknown && !placing.pending && placing.operation);
 });
 
 test("a new request after a rejection gets a new key", async () => {
@@ -41,15 +41,18 @@ test("a new request after a rejection gets a new key", async () => {
 
   assert.equal(different(heard, "key"), 3);
   assert.equal(placing.refusal, null);
-  assert.ok(!placing.underWay);
+  assert.equal(placing.operation.state, "EXPIRED");
 });
 
 test("a rejection also settles an earlier unanswered attempt", async () => {
-  const { placing } = program(0, 409);
-  await placing.place({});
-  await placing.place({});
+  for (const status of [409, 412]) {
+    const { heard, placing } = program(0, status);
+    await placing.place({}, "/first");
+    await placing.place({}, "/second");
 
-  assert.ok(!placing.unknown && !placing.pending);
+    assert.ok(!placing.unknown && !placing.pending);
+    assert.equal(heard[1].path, "/first");
+  }
 });
 
 test("attaches to an operation already in progress", async () => {

@@ -73,7 +73,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
   private void dropFirstResponse() {
     AtomicBoolean dropped = new AtomicBoolean();
     page.route(
-        "**/switchover",
+        "**/switchover*",
         route -> {
           boolean isSubmission = route.request().headers().containsKey("idempotency-key");
           if (!isSubmission || dropped.getAndSet(true)) {
@@ -252,9 +252,12 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     assertThat(dashboardBrowser.find("#badges")).containsText("Paused");
 
     dashboardBrowser.startAction("pause");
+    assertThat(dialog.locator("[type=submit]")).isEnabled();
     postAction("orders", "resume");
     assertThat(dashboardBrowser.find("#badges")).not().containsText("Paused");
+    dialog.locator("[data-do=accept-preview]").click();
     assertThat(dialog.locator("[type=submit]")).hasText("Resume automatic actions");
+    assertThat(dialog).containsText("starts no failover");
     submitReason(dialog, "done");
 
     assertThat(dialog).isHidden();
