@@ -5,7 +5,8 @@ import { h, on, place, show } from "../lib/dom.js";
 import { duration, millis, time } from "../lib/format.js";
 import { ask, regionPath, subject } from "../lib/links.js";
 import { mayAct } from "../lib/rights.js";
-import { begun, changes, choices, members, moveBadge, moveTitle, period } from "../parts/moves.js";
+import { confirmed } from "../parts/confirmation.js";
+import { begun, changes, choices, CONSEQUENCES, members, moveBadge, moveTitle, period } from "../parts/moves.js";
 
 const id = encodeURIComponent(subject());
 /** Retry delay until the first successful load. */
@@ -40,8 +41,8 @@ const figure = (name, value) => h("div", { class: "counter", "data-key": name },
 const ACTS = {
   pause: ["Pause", "Starts no new switchovers. Running switchovers finish"],
   resume: ["Resume"],
-  end: ["Stop", "Queued clusters are not moved"],
-  retry: ["Retry", "Retries clusters that were not moved or whose primary has returned to the region"],
+  end: ["Stop …", "Queued clusters are not moved"],
+  retry: ["Retry …", "Retries clusters that were not moved or whose primary has returned to the region"],
 };
 
 /** Empty states by operation kind. */
@@ -63,8 +64,10 @@ function refuse({ message }) {
   soon();
 }
 
-on("click", "[data-do=pause], [data-do=resume], [data-do=end], [data-do=retry]", (button) => {
-  ask(`/moves/${id}/${button.dataset.do}`, { method: "POST" }).then(learn, refuse);
+on("click", "[data-do=pause], [data-do=resume], [data-do=end], [data-do=retry]", async ({ dataset: { do: action } }, { detail: clicks }) => {
+  // The second click of a double-click would repeat the action, or undo it with the button that replaced this one.
+  if (clicks > 1 || (CONSEQUENCES[action] && !(await confirmed(CONSEQUENCES[action])))) return;
+  ask(`/moves/${id}/${action}`, { method: "POST" }).then(learn, refuse);
 });
 
 on("click", "[data-do=print]", () => print());

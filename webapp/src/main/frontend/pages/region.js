@@ -9,9 +9,10 @@ import { ask, path, subject } from "../lib/links.js";
 import { asOf } from "../lib/past.js";
 import { mayAct, mayChange, seesAll } from "../lib/rights.js";
 import { nodeLook } from "../lib/words.js";
+import { confirmed } from "../parts/confirmation.js";
 import { watchGroup } from "../parts/group.js";
 import { LinkTable } from "../parts/link-table.js";
-import { current, moveBadge, MoveOrder, movePath, moveTitle } from "../parts/moves.js";
+import { CONSEQUENCES, current, moveBadge, MoveOrder, movePath, moveTitle } from "../parts/moves.js";
 import { nodeTable } from "../parts/node-table.js";
 import { RangeCharts } from "../parts/range-charts.js";
 import { simulatedBadge } from "../parts/simulations.js";
@@ -68,7 +69,7 @@ function draw(state, now) {
  */
 const acts = (closing, inside) => [
   ...(closing ? [act("return", "Fail back …")] : [act("evacuate", "Evacuate …"), act("drill", "Evacuation drill …")]),
-  inside.length > 0 && act("retry", "Move remaining primaries"),
+  inside.length > 0 && act("retry", "Move remaining primaries …"),
 ];
 
 const act = (what, word) => h("button", { type: "button", class: "button", "data-do": what, "data-key": what }, word);
@@ -79,9 +80,10 @@ let domain = { name: "", regions: 1 };
 
 on("click", "[data-do=evacuate], [data-do=drill], [data-do=return]", ({ dataset }) => (orders[dataset.do] ??= new MoveOrder(dataset.do, code)).open(dataset.do === "return" && moves.some(({ closed, regions }) => closed && regions.length > 1), domain));
 
-on("click", "[data-do=retry]", () => {
-  const { id } = moves.find(({ closed }) => closed);
-  ask(`/moves/${id}/retry`, { method: "POST" }).then(({ move }) => location.assign(movePath(move)), ({ message }) => {
+on("click", "[data-do=retry]", async () => {
+  const evacuation = moves.find(({ closed }) => closed);
+  if (!(await confirmed(CONSEQUENCES.retry))) return;
+  ask(`/moves/${evacuation.id}/retry`, { method: "POST" }).then(({ move }) => location.assign(movePath(move)), ({ message }) => {
     refused = message;
     soon();
   });

@@ -52,6 +52,12 @@ export function choices({ kind, state, closed, clusters, ordered_by: by }) {
   return [state === "MOVING" && "pause", held && "resume", held && !moving && "end", (left || emptied) && "retry"].filter(Boolean);
 }
 
+/** The controls that need a confirmation. */
+export const CONSEQUENCES = {
+  end: { title: "Stop this operation", does: "Stop", means: "Queued clusters are not moved. Clusters that have moved stay where they are, and a closed region stays closed." },
+  retry: { title: "Move the remaining primaries", does: "Start switchovers", means: "Every cluster that was not moved, or whose primary has returned, is switched over. Each switchover interrupts writes briefly. No committed data is lost." },
+};
+
 /** Returns whether an outage is ongoing. */
 const isOut = ({ rto_ms: rto, writable_at: writable }) => rto !== null && writable === null;
 

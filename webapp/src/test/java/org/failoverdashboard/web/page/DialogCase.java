@@ -76,6 +76,7 @@ record DialogCase(
         of("MoveOrder", Binding.PREVIEW, REGION, "evacuate"),
         of("MoveOrder", Binding.PREVIEW, REGION, "drill"),
         of("MoveOrder", Binding.PREVIEW, REGION, "return"),
+        of("confirmation.js", Binding.NO_REQUEST, REGION, "retry"),
         new DialogCase(
             "Silence",
             Binding.INDEPENDENT,

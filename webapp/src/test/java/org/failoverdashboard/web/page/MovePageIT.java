@@ -45,7 +45,7 @@ final class MovePageIT {
       assertThat(row(dashboardBrowser, 99).locator(".course .outage")).hasCount(0);
       dashboardBrowser.checkPage("move-of-a-hundred");
 
-      dashboardBrowser.find("[data-do=pause]").click();
+      dashboardBrowser.find("[data-do=pause]").dblclick();
       assertThat(dashboardBrowser.find("#badges")).containsText("Paused");
       dashboardBrowser.find("[data-do=resume]").focus();
       page.keyboard().press("Enter");
@@ -60,7 +60,11 @@ final class MovePageIT {
       dashboardBrowser.find("[data-do=print]").click();
       assertThat(page.evaluate("window.printed")).isEqualTo(true);
       dashboardBrowser.find("[data-do=retry]").click();
+      assertThat(sentActions).doesNotContain("retry");
+      dashboardBrowser.checkPage("move-confirmation");
+      dashboardBrowser.find("dialog[open] [type=submit]").dblclick();
       assertThat(dashboardBrowser.find("#badges")).containsText("In progress");
+      assertThat(sentActions).containsOnlyOnce("retry");
       assertThat(dashboardBrowser.errors()).isEmpty();
     }
   }
