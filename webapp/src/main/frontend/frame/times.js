@@ -10,7 +10,7 @@ const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::[\d.]+)?Z$/;
 const LITERAL = /(\d{4}-\d\d-\d\dT\d\d:\d\d(?::[\d.]+)?Z|\b(?:GET|POST|PUT|PATCH|DELETE) \/\S*|\b[a-z][A-Za-z]*Page\.\w+|\b[A-Za-z]+(?:_[A-Za-z\d]+)+\b)/;
 
 export function startTimes() {
-  for (const element of document.querySelectorAll("[data-recorded]")) element.dataset.recorded = element.textContent;
+  for (const element of document.querySelectorAll("[data-recorded], .ui-message-error-detail")) element.dataset.recorded = element.textContent;
   write();
   addEventListener("preferred", write);
 }

@@ -144,7 +144,8 @@ export const capitalized = (text, names) => (names.includes(text.split(/[\s:,']/
 /** Turns an id, such as an event type or an alert kind, into words: node.state_changed becomes "node state changed". */
 export const words = (id) => id.replace(/[._-]/g, " ");
 
-const ISO_TIME = /\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g;
+/** An example must stay as it has to be typed. */
+const ISO_TIME = /(?<!such as )\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g;
 
 /** Formats the timestamps in a message from the server, which does not know the user's time zone. */
 export const readableTimes = (text) => text?.replace(ISO_TIME, (at) => (Number.isNaN(Date.parse(at)) ? at : stamp(at)));

@@ -3,7 +3,7 @@
 import { isFrozen, moment as serverTime, soon, start } from "../frame/frame.js";
 import { Assessment } from "../lib/assessment.js";
 import { h, place, show } from "../lib/dom.js";
-import { ended, moment, plural } from "../lib/format.js";
+import { ended, moment, plural, readableTimes } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { isOpen, urgentFirst } from "../lib/incidents.js";
 import { ask, clusterPath, path } from "../lib/links.js";
@@ -51,7 +51,7 @@ const TABS = {
   summary() {
     const appointments = past ? null : new Appointments(place("appointments"), name, soon);
     return ({ cluster, definition, state, now }) => {
-      show(place("evidence"), `${cluster.diagnosis.evidence} · since ${moment(cluster.since, now)}`);
+      show(place("evidence"), `${readableTimes(cluster.diagnosis.evidence)} · since ${moment(cluster.since, now)}`);
       show(place("topology"), topology(cluster, past ? null : now, { definition, actions: nodeActions }));
       if (!isFrozen()) show(place("alerts"), alertsOf(name, now));
       if (past) return;

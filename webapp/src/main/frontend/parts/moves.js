@@ -1,7 +1,7 @@
 // Region evacuation and failback: dialogs, previews and progress.
 
 import { h } from "../lib/dom.js";
-import { duration, millis, plural } from "../lib/format.js";
+import { duration, millis, plural, stamp } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { rpo } from "../lib/incidents.js";
 import { clusterPath, incidentPath, path } from "../lib/links.js";
@@ -253,7 +253,7 @@ function member(kind, each, outage, live, axis) {
     h("th", { scope: "row" }, h("a", { href: clusterPath(cluster) }, cluster)),
     h("td", { "data-label": "State" }, h("span", null, badge(look(MEMBER, why === null ? state : "BLOCKED")), phase && h("span", { class: "quiet" }, ` ${phaseWord(phase)}`))),
     h("td", { "data-label": "Primary", "data-wide": true }, h("span", null, primary ?? (state === "CAME_BACK" ? "unknown" : "none"), home && home !== primary && h("span", { class: "quiet" }, ` originally ${home}`))),
-    h("td", { "data-label": "Timeline", "data-wide": true, title: begun }, course(each, outage, axis)),
+    h("td", { "data-label": "Timeline", "data-wide": true, title: begun && stamp(begun) }, course(each, outage, axis)),
     h("td", { "data-label": "Outage" }, millis(outage?.rto_ms ?? live?.rto_ms), outage && isOut(outage) && " so far"),
     h("td", { "data-label": "Data loss" }, lost(outage)),
     h("td", { "data-label": "Result", "data-wide": true, class: "wraps" }, h("span", null, (why ? `${why} ` : became(kind, each)) || (!incident && "–"), incident && h("a", { href: incidentPath(incident) }, "Incident"))),

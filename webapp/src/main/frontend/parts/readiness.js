@@ -1,7 +1,8 @@
 // Readiness findings, with links and SQL to fix them.
 
+import { readable } from "../frame/times.js";
 import { h } from "../lib/dom.js";
-import { ended, plural, readableTimes } from "../lib/format.js";
+import { ended, plural } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { clusterPath } from "../lib/links.js";
 import { fixFor } from "../lib/situation.js";
@@ -24,7 +25,7 @@ export const readiness = (item) => [h("h2", null, "Readiness checks", count(item
 
 /** The verdict and expanded findings on the inventory page. */
 export const listed = (item) => [
-  h("p", { "data-key": "state" }, badge(verdictLook(item)), " ", ended(item.verdict.reason)),
+  h("p", { "data-key": "state" }, badge(verdictLook(item)), " ", readable(ended(item.verdict.reason))),
   findings(item, false),
 ];
 
@@ -50,8 +51,8 @@ const finding = ({ check, severity, node, dependent, consequence, remedy, statem
   h(
     "li",
     { "data-key": `${check} ${node ?? dependent ?? ""}`, "data-check": check },
-    h("p", null, badge(severityLook(severity, node)), " ", node && !consequence.startsWith(`${node} `) && h("b", null, `${node}: `), readableTimes(consequence)),
-    h("p", { class: "quiet" }, remedy),
+    h("p", null, badge(severityLook(severity, node)), " ", node && !consequence.startsWith(`${node} `) && h("b", null, `${node}: `), readable(consequence)),
+    h("p", { class: "quiet" }, readable(remedy)),
     statement && copyable(statement, node),
     helps,
   );
@@ -68,7 +69,7 @@ export const fleet = ({ items, sentence }) => [
       "details",
       { "data-key": item.cluster, "data-cluster": item.cluster, class: "card" },
       h("summary", null, h("b", null, `${item.cluster} `), badge(verdictLook(item)), count(item)),
-      h("p", null, ended(item.verdict.reason)),
+      h("p", null, readable(ended(item.verdict.reason))),
       findings(item, true),
       h("p", null, h("a", { class: "button", href: clusterPath(item.cluster) }, `Open ${item.cluster}`)),
     ),

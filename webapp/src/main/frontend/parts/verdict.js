@@ -1,5 +1,6 @@
 // The cluster's failover verdict, its problems and the recommended action.
 
+import { readable } from "../frame/times.js";
 import { h } from "../lib/dom.js";
 import { duration, ended } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
@@ -48,7 +49,7 @@ export function verdict(cluster, item, ageMs, [first, ...others]) {
   const summary = item ? state(item, ageMs) : [];
   const recommendation = [
     first && (first.forecast || !item?.verdict.reason.includes(first.cause)) && problem(first),
-    (advice || action) && h("div", { class: "next-step", "data-key": "next" }, action, advice && h("p", null, advice), first?.statement && copyable(first.statement, first.node)),
+    (advice || action) && h("div", { class: "next-step", "data-key": "next" }, action, advice && h("p", null, readable(advice)), first?.statement && copyable(first.statement, first.node)),
   ];
   // A green verdict must not be the headline while data is lost, a job has failed or the network is degraded.
   const problemLeads = item?.verdict.state === "READY" && (first?.look?.tone === "failed" || first?.key === "degradation");
@@ -62,12 +63,12 @@ function state(item, ageMs) {
   return [
     h("p", { class: "state", "data-key": "state", "data-verdict": name, role: "status" }, badge(verdictLook(item))),
     name === "WAITING" && h("p", { "data-key": "countdown", role: "timer" }, h("b", null, delay > ageMs ? `Automatic failover in ${seconds(delay - ageMs)}` : "Automatic failover is due")),
-    h("p", { "data-key": "reason", class: "reason" }, /^[a-z]/.test(reason) && "Reason: ", ended(reason), name === "READY" && delay > 0 && ` The policy would delay the failover by ${seconds(delay)}.`),
+    h("p", { "data-key": "reason", class: "reason" }, /^[a-z]/.test(reason) && "Reason: ", readable(ended(reason)), name === "READY" && delay > 0 && ` The policy would delay the failover by ${seconds(delay)}.`),
   ];
 }
 
-const problem = ({ key, look, cause, forecast }, link) => look && h("p", { class: "cause", "data-key": key }, badge(look), " ", ended(cause), forecast && [" ", h("b", null, forecast)], link && [" ", link]);
+const problem = ({ key, look, cause, forecast }, link) => look && h("p", { class: "cause", "data-key": key }, badge(look), " ", readable(ended(cause)), forecast && [" ", h("b", null, forecast)], link && [" ", link]);
 
 /** Collapsed, so that the page recommends one action at a time. */
 const fix = ({ key, advice, statement, node }) =>
-  statement && h("details", { class: "fix", "data-key": `fix ${key}` }, h("summary", null, "How to fix it"), h("p", { class: "quiet" }, advice), copyable(statement, node));
+  statement && h("details", { class: "fix", "data-key": `fix ${key}` }, h("summary", null, "How to fix it"), h("p", { class: "quiet" }, readable(advice ?? "")), copyable(statement, node));

@@ -2,8 +2,10 @@ package org.failoverdashboard.web.inventory;
 
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.QueryParam;
+import java.util.function.Supplier;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.failoverdashboard.common.PreviewDigest;
+import org.failoverdashboard.core.api.ResumePreview;
 import org.jspecify.annotations.Nullable;
 
 /** The query parameters that every inventory edit accepts. */
@@ -16,4 +18,12 @@ public class EditQuery {
   @QueryParam(PreviewDigest.NAME)
   @Parameter(description = PreviewDigest.DESCRIPTION)
   @Nullable String shown;
+
+  /** Also accepts the digest of a preview that covers the edit's effect on failovers. */
+  EditQuery orMatching(Supplier<ResumePreview> preview) {
+    if (shown != null && shown.equals(preview.get().previewDigest())) {
+      shown = null;
+    }
+    return this;
+  }
 }

@@ -15,12 +15,10 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Instant;
-import java.util.function.Supplier;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.ResumePreview;
@@ -57,31 +55,6 @@ public class PauseAndMaintenanceResource {
    */
   public record PauseForm(@Nullable String reason, @Nullable String until) {}
 
-  /**
-   * The query parameters. The digest is that of the action's preview, which covers its effect on
-   * failovers.
-   */
-  public static class SuspensionQuery {
-    @QueryParam("dry_run")
-    @DefaultValue("false")
-    @Parameter(description = "Change nothing, and return 200 with the plan, as an import does")
-    boolean dryRun;
-
-    @QueryParam(PreviewDigest.NAME)
-    @Parameter(description = PreviewDigest.DESCRIPTION)
-    @Nullable String shown;
-
-    /** Checks the precondition, and returns the parameters of the edit. */
-    EditQuery require(String cluster, Supplier<ResumePreview> preview) {
-      if (shown != null) {
-        PreviewDigest.require(shown, preview.get().previewDigest(), "Cluster " + cluster);
-      }
-      EditQuery query = new EditQuery();
-      query.dryRun = dryRun;
-      return query;
-    }
-  }
-
   @Inject private InventoryRequestHandler requestHandler;
   @Inject private Inventory inventory;
   @Inject private PredictionService predictions;
@@ -98,13 +71,11 @@ public class PauseAndMaintenanceResource {
   @APIResponse(responseCode = "200", description = "The paused cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response pause(
-      @BeanParam SuspensionQuery query,
-      @PathParam("cluster") String cluster,
-      @Nullable PauseForm form) {
+      @BeanParam EditQuery query, @PathParam("cluster") String cluster, @Nullable PauseForm form) {
     PauseForm body = form == null ? new PauseForm(null, null) : form;
     return requestHandler.respond(
         new InventoryEdit.Pause(cluster, true, body.reason(), parseEndTime(body.until())),
-        query.require(cluster, () -> previewPause(cluster)),
+        query.orMatching(() -> previewPause(cluster)),
         () -> EntityTags.ok(requestHandler.cluster(cluster)));
   }
 
@@ -114,12 +85,10 @@ public class PauseAndMaintenanceResource {
   @APIResponse(responseCode = "200", description = "The resumed cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response resume(
-      @BeanParam SuspensionQuery query,
-      @PathParam("cluster") String cluster,
-      @Nullable ReasonForm form) {
+      @BeanParam EditQuery query, @PathParam("cluster") String cluster, @Nullable ReasonForm form) {
     return requestHandler.respond(
         new InventoryEdit.Pause(cluster, false, ReasonForm.given(form)),
-        query.require(cluster, () -> previewResume(cluster)),
+        query.orMatching(() -> previewResume(cluster)),
         () -> EntityTags.ok(requestHandler.cluster(cluster)));
   }
 
@@ -181,7 +150,7 @@ public class PauseAndMaintenanceResource {
               + " primary is not fenced or rejoined.")
   @APIResponse(responseCode = "200", description = "The updated node")
   public Response maintenance(
-      @BeanParam SuspensionQuery query,
+      @BeanParam EditQuery query,
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
       @Nullable MaintenanceForm form) {
@@ -194,7 +163,7 @@ public class PauseAndMaintenanceResource {
     return requestHandler.respond(
         new InventoryEdit.Maintenance(
             cluster, node, start, body.reason(), parseEndTime(body.until())),
-        query.require(cluster, () -> previewMaintenance(cluster, node, start)),
+        query.orMatching(() -> previewMaintenance(cluster, node, start)),
         () -> EntityTags.ok(requestHandler.node(cluster, node)));
   }
 }

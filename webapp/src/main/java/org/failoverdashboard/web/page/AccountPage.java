@@ -31,7 +31,7 @@ public class AccountPage {
   @Inject private SubmittedForm form;
   @Inject private FormActions actions;
   @Inject private OwnSessionService own;
-  @Inject private DisplayFormat displayFormat;
+
   private @Nullable List<OwnSession> sessions;
 
   /** Returns whether the current password is temporary. */
@@ -89,11 +89,11 @@ public class AccountPage {
   }
 
   private String label(OwnSession session) {
-    return "%s from %s, started %s%s"
+    return "%d. %s from %s%s"
         .formatted(
+            getSessions().indexOf(session) + 1,
             Objects.requireNonNullElse(session.browser(), "unknown"),
             Objects.requireNonNullElse(session.address(), "unknown"),
-            displayFormat.utc(session.begunAt()),
             session.current() ? " (current)" : "");
   }
 

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
@@ -100,10 +101,10 @@ public class InventoryClusterPage {
     return clusterName;
   }
 
-  public String getSynchronousPreview() {
+  public SynchronousReplicationResource.@Nullable SynchronousPreview getSynchronousPreview() {
     return nodes.isEmpty()
-        ? ""
-        : synchronousReplication.previewSynchronous(clusterName, null, null).summary();
+        ? null
+        : synchronousReplication.previewSynchronous(clusterName, null, null);
   }
 
   public SynchronousStatus getSynchronousStatus() {
@@ -185,6 +186,10 @@ public class InventoryClusterPage {
 
   private void enableSynchronousReplication() {
     form.requireUnchanged(clusterName);
+    PreviewDigest.require(
+        InventoryPage.requestParameter(PreviewDigest.NAME),
+        synchronousReplication.previewSynchronous(clusterName, null, null).previewDigest(),
+        clusterName);
     try {
       String action = form.text("without_standby");
       synchronousReplication.introduce(

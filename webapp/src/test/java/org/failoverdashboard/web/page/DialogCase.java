@@ -82,7 +82,14 @@ record DialogCase(
             Binding.INDEPENDENT,
             "/alerts",
             "[data-alert]",
-            Map.of("data-do", "silence")));
+            Map.of("data-do", "silence")),
+        new DialogCase(
+            "Silence",
+            Binding.INDEPENDENT,
+            CLUSTER,
+            "body",
+            Map.of("data-do", "silence-cluster", "value", "orders")),
+        of("Silence", Binding.INDEPENDENT, "/alerts", "new-silence"));
   }
 
   private static DialogCase of(String source, Binding binding, String path, String action) {

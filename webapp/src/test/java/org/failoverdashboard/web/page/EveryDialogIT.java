@@ -386,6 +386,7 @@ final class EveryDialogIT extends BrowserTestBase {
     for (Locator confirmation : dialog.locator("[name=confirm]").all()) {
       confirmation.fill("orders");
     }
+    dialog.locator("[name=clusters]").all().forEach(select -> select.selectOption("orders"));
     assertThat(dialog).not().containsText(Pattern.compile("Loading preview|Checking"));
     assertThat(dialog.locator(ACTION)).isEnabled();
   }
