@@ -105,7 +105,7 @@ const count = (some, most, word) => (some === most ? plural(most, word) : `${som
 const noRegion = (known) =>
   known > 0
     ? ["No region matches. Reset the filter to see all."]
-    : ["No regions yet. ", mayChange() && [h("a", { href: path("/inventory/regions/new") }, "Add a region"), " or ", h("a", { href: path("/inventory/import") }, "import an inventory"), "."]];
+    : ["No regions yet. ", mayChange() && [h("a", { href: path("/inventory/new-region") }, "Add a region"), " or ", h("a", { href: path("/inventory/import") }, "import an inventory"), "."]];
 
 function table(clusters, state) {
   const shown = all ? clusters : clusters.slice(0, FIRST);

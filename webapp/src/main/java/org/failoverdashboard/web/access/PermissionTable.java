@@ -309,13 +309,16 @@ public final class PermissionTable {
         CHANGE_ROLES,
         "/errors",
         "/inventory/import",
+        "/inventory/new-region",
         "/inventory/regions/{}",
-        "/inventory/clusters/new",
-        "/inventory/clusters/discover",
+        "/inventory/new-cluster",
+        "/inventory/discover",
         "/inventory/clusters/{}",
         "/inventory/clusters/{}/clients",
         "/inventory/clusters/{}/standby",
+        "/inventory/clusters/{}/new-node",
         "/inventory/clusters/{}/nodes/{}",
+        "/access/new-user",
         "/access/users/{}");
     addRules(PAGE, AUDIT_ROLES, "/access", "/access/keys", "/audit");
     addSelfServiceRules(PAGE, "/account", "/missing.xhtml");

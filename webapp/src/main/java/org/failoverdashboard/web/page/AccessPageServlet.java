@@ -41,6 +41,9 @@ public class AccessPageServlet extends HttpServlet {
     if (path.equals("/keys")) {
       return ResolvedPage.of("/access-keys.xhtml", "");
     }
+    if (path.equals("/new-user")) {
+      return ResolvedPage.of("/access-user.xhtml", "");
+    }
     if (path.startsWith(USERS_PATH)) {
       return resolveUserPage(path.substring(USERS_PATH.length()));
     }
@@ -50,9 +53,7 @@ public class AccessPageServlet extends HttpServlet {
   }
 
   private ResolvedPage resolveUserPage(String name) {
-    if (name.equals("new")) {
-      return ResolvedPage.of("/access-user.xhtml", "");
-    }
+
     return userService.find(name).isPresent()
         ? ResolvedPage.of("/access-user.xhtml", name)
         : ResolvedPage.missing("There is no user called " + name, PageResolver.NOT_FOUND_ADVICE);

@@ -103,7 +103,7 @@ public class InventoryPage {
         });
   }
 
-  /** Tells the user what an applied edit means for the servers. */
+  /** States what an applied edit means for the servers. */
   static FormResult result(String text, EditPlan applied) {
     return new FormResult(
         text,

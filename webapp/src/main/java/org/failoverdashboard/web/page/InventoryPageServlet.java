@@ -47,8 +47,12 @@ public class InventoryPageServlet extends HttpServlet {
     }
     return switch (segments.getFirst() + " " + segments.size()) {
       case "import 1" -> ResolvedPage.of("/inventory-import.xhtml", "");
-      case "regions 2" -> resolveRegionPage(segments.get(1));
-      case "clusters 2" -> resolveClusterPage(segments.get(1));
+      case "new-region 1" -> ResolvedPage.of("/inventory-region.xhtml", "");
+      case "new-cluster 1" -> ResolvedPage.of("/inventory-new-cluster.xhtml", "");
+      case "discover 1" -> ResolvedPage.of("/inventory-discover.xhtml", "");
+      case "regions 2" -> pageResolver.region(segments.get(1)).withView("/inventory-region.xhtml");
+      case "clusters 2" ->
+          pageResolver.cluster(segments.get(1)).withView("/inventory-cluster.xhtml");
       case "clusters 3" -> resolveClusterForm(segments.get(1), segments.get(2));
       case "clusters 4" ->
           segments.get(2).equals("nodes")
@@ -58,32 +62,17 @@ public class InventoryPageServlet extends HttpServlet {
     };
   }
 
-  private ResolvedPage resolveRegionPage(String code) {
-    return code.equals("new")
-        ? ResolvedPage.of("/inventory-region.xhtml", "")
-        : pageResolver.region(code).withView("/inventory-region.xhtml");
-  }
-
-  private ResolvedPage resolveClusterPage(String name) {
-    return switch (name) {
-      case "new" -> ResolvedPage.of("/inventory-new-cluster.xhtml", "");
-      case "discover" -> ResolvedPage.of("/inventory-discover.xhtml", "");
-      default -> pageResolver.cluster(name).withView("/inventory-cluster.xhtml");
-    };
-  }
-
   private ResolvedPage resolveClusterForm(String cluster, String form) {
     return switch (form) {
       case "clients" -> pageResolver.cluster(cluster).withView("/inventory-clients.xhtml");
+      case "new-node" -> pageResolver.cluster(cluster).withView("/inventory-node.xhtml");
       case "standby" -> pageResolver.cluster(cluster).withView("/inventory-standby.xhtml");
       default -> NOT_FOUND_PAGE;
     };
   }
 
   private ResolvedPage resolveNodePage(HttpServletRequest request, String cluster, String node) {
-    request.setAttribute("node", node.equals("new") ? "" : node);
-    return node.equals("new")
-        ? pageResolver.cluster(cluster).withView("/inventory-node.xhtml")
-        : pageResolver.node(cluster, node).withView("/inventory-node.xhtml");
+    request.setAttribute("node", node);
+    return pageResolver.node(cluster, node).withView("/inventory-node.xhtml");
   }
 }

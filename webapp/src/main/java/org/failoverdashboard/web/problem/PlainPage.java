@@ -24,7 +24,7 @@ public final class PlainPage {
   private static final Pattern LITERAL_PATTERN =
       Pattern.compile("\\b[a-z]+(_[a-z]+)+\\b|\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z");
 
-  /** Replaces the details that tell a program which request or header to use. */
+  /** Replaces the details that name a request or header. */
   private static final Map<String, String> PAGE_DETAILS =
       Map.of(
           "unauthenticated", "You are not signed in, or your session has ended.",

@@ -148,7 +148,7 @@ final class DatabaseUnavailableIT {
   @Test
   void unsavedFormIsRedisplayedWithReason() throws Exception {
     FacesForm form =
-        FacesForm.parse(admin.page("/access/users/new").body())
+        FacesForm.parse(admin.page("/access/new-user").body())
             .withField("form:name", "away.form")
             .withField("form:password", "a long one for somebody")
             .withField("form:grants", "viewer")

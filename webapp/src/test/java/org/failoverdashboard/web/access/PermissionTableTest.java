@@ -153,8 +153,8 @@ final class PermissionTableTest {
   @Test
   void findsTheClusterNameInAPagePath() {
     assertThat(clusterInPath("/clusters/orders")).isEqualTo("orders");
-    assertThat(clusterInPath("/inventory/clusters/orders/nodes/new")).isEqualTo("orders");
-    assertThat(clusterInPath("/inventory/clusters/new")).isEqualTo("");
+    assertThat(clusterInPath("/inventory/clusters/orders/new-node")).isEqualTo("orders");
+    assertThat(clusterInPath("/inventory/new-cluster")).isEqualTo("");
     assertThat(clusterInPath("/regions/orders")).isEqualTo("");
   }
 

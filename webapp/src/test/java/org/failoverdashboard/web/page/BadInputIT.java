@@ -22,13 +22,13 @@ final class BadInputIT extends BrowserTestBase {
       emptyValue = "",
       textBlock =
           """
-          /inventory/regions/new          | code             | Not A Code       | save   | lower-case
-          /inventory/regions/new          | latitude         | ''               | save   | missing
-          /inventory/regions/new          | longitude        | 181              | save   | 180
-          /inventory/clusters/new         | cluster          | Up Per           | save   | lower-case
-          /inventory/clusters/new         | host             | ''               | save   | missing
-          /inventory/clusters/new         | port             | 70000            | save   | 65535
-          /inventory/clusters/new         | region           | ''               | save   | missing
+          /inventory/new-region          | code             | Not A Code       | save   | lower-case
+          /inventory/new-region          | latitude         | ''               | save   | missing
+          /inventory/new-region          | longitude        | 181              | save   | 180
+          /inventory/new-cluster         | cluster          | Up Per           | save   | lower-case
+          /inventory/new-cluster         | host             | ''               | save   | missing
+          /inventory/new-cluster         | port             | 70000            | save   | 65535
+          /inventory/new-cluster         | region           | ''               | save   | missing
           /inventory/clusters/orders      | silence_limit_ms | soon             | save   | number
           /inventory/clusters/orders      | max_loss_bytes   | -5               | save   | between
           /inventory/clusters/orders      | region_order     | nowhere-1        | save   | nowhere-1
@@ -36,16 +36,16 @@ final class BadInputIT extends BrowserTestBase {
           /inventory/clusters/orders      | objective_percent | 100             | save   | below 100
           /inventory/clusters/orders      | observers_required | ''             | save   | required
           /inventory/clusters/orders      | confirm          | order            | delete | must be orders
-          /inventory/clusters/orders/nodes/new | name        | Up Per           | save   | lower-case
-          /inventory/clusters/orders/nodes/new | port        | x                | save   | number
-          /inventory/clusters/orders/nodes/new | priority    | much             | save   | number
-          /inventory/clusters/orders/nodes/new | password_reference | vault:x   | save   | env:
-          /inventory/clusters/discover    | host             | ''               | find   | missing
-          /inventory/clusters/discover    | port             | 0                | find   | 65535
-          /inventory/clusters/discover    | regions          | without a sign   | find   | node = value
-          /access/users/new              | name             | Not A Name       | save   | lower-case
-          /access/users/new              | password         | short            | save   | 12 to 128
-          /access/users/new              | grants           | boss             | save   | auditor
+          /inventory/clusters/orders/new-node | name        | Up Per           | save   | lower-case
+          /inventory/clusters/orders/new-node | port        | x                | save   | number
+          /inventory/clusters/orders/new-node | priority    | much             | save   | number
+          /inventory/clusters/orders/new-node | password_reference | vault:x   | save   | env:
+          /inventory/discover    | host             | ''               | find   | missing
+          /inventory/discover    | port             | 0                | find   | 65535
+          /inventory/discover    | regions          | without a sign   | find   | node = value
+          /access/new-user              | name             | Not A Name       | save   | lower-case
+          /access/new-user              | password         | short            | save   | 12 to 128
+          /access/new-user              | grants           | boss             | save   | auditor
           /access/keys                    | name             | ''               | create | 1 to 63
           /access/keys                    | expires_in_days  | 367              | create | 366
           /access/keys                    | grants           | boss             | create | auditor

@@ -92,14 +92,14 @@ final class EveryControlIT extends BrowserTestBase {
         POST /simulations                                'Simulate'
       /inventory/import
         POST /inventory/import                           'Preview changes'
-      /inventory/regions/new
+      /inventory/new-region
         POST /regions                                    'Save'
       /inventory/regions/eu-central-1
         PUT /regions/{}                                  'Save'
         DELETE /regions/{}                               'Delete region'
-      /inventory/clusters/new
+      /inventory/new-cluster
         POST /clusters                                   'Create'
-      /inventory/clusters/discover
+      /inventory/discover
         POST /clusters/discover                          'Discover nodes'
       /inventory/clusters/catalog
         PUT /clusters/{}                                 'Save'
@@ -107,7 +107,7 @@ final class EveryControlIT extends BrowserTestBase {
         DELETE /clusters/{}                              'Delete this cluster'
         POST /clusters/{}/synchronous-replication        'Enable synchronous replication'
         DELETE /clusters/{}/synchronous-replication      'Restore previous settings'
-      /inventory/clusters/orders/nodes/new
+      /inventory/clusters/orders/new-node
         POST /clusters/{}/nodes                          'Save'
       /inventory/clusters/orders/nodes/orders-us-east-1
         PUT /clusters/{}/nodes/{}                        'Save'
@@ -117,7 +117,7 @@ final class EveryControlIT extends BrowserTestBase {
         DELETE /alerting/channels/{}                     'Delete channel'
         POST /alerting/channels/{}/test                  'Send test notification'
         PUT /alerting/routes                             'Add route'
-      /access/users/new
+      /access/new-user
         POST /users                                      'Save'
       /access/users/pages.admin
         PUT /users/{}                                    'Save'

@@ -66,7 +66,6 @@ final class EveryFormIT extends BrowserTestBase {
   @BeforeEach
   void createObjects() throws Exception {
     fixture.create();
-    page.setDefaultTimeout(6000); // TMP
   }
 
   @Override
@@ -271,6 +270,24 @@ final class EveryFormIT extends BrowserTestBase {
     load(() -> dashboardBrowser.press("save"));
 
     assertThat(fixture.get("/users/form.other").path("disabled").asBoolean()).isTrue();
+  }
+
+  @Test
+  void objectsNamedNewHaveTheirOwnPages() throws Exception {
+    fixture.send(
+        "POST",
+        "/users",
+        "{'name': 'new', 'password': '%s', 'grants': ['viewer']}".formatted(Staff.PASSWORD));
+    fixture.importYaml("regions: [{code: new, latitude: 1, longitude: 1}]");
+    signIn("/");
+    try {
+      for (String path : List.of("/access/users/new", "/inventory/regions/new")) {
+        assertThat(dashboardBrowser.open(path).find("h1").innerText()).isEqualTo("new");
+      }
+    } finally {
+      fixture.delete("/users/new");
+      fixture.delete("/regions/new");
+    }
   }
 
   @Test

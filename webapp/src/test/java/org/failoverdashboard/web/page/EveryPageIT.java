@@ -39,12 +39,12 @@ final class EveryPageIT {
     PAGES.put("missing", "/clusters/nobody");
     PAGES.put("inventory", "/inventory");
     PAGES.put("inventory-region", "/inventory/regions/eu-central-1");
-    PAGES.put("inventory-new-region", "/inventory/regions/new");
-    PAGES.put("inventory-new-node", "/inventory/clusters/orders/nodes/new");
+    PAGES.put("inventory-new-region", "/inventory/new-region");
+    PAGES.put("inventory-new-node", "/inventory/clusters/orders/new-node");
     PAGES.put("inventory-cluster", "/inventory/clusters/orders");
-    PAGES.put("inventory-new-cluster", "/inventory/clusters/new");
+    PAGES.put("inventory-new-cluster", "/inventory/new-cluster");
     PAGES.put("inventory-node", "/inventory/clusters/orders/nodes/orders-us-east-1");
-    PAGES.put("inventory-discover", "/inventory/clusters/discover");
+    PAGES.put("inventory-discover", "/inventory/discover");
     PAGES.put("inventory-import", "/inventory/import");
     PAGES.put("inventory-pooler", "/inventory/clusters/orders/clients?edit=pooler");
     PAGES.put("inventory-dns", "/inventory/clusters/orders/clients?edit=dns");
@@ -52,7 +52,7 @@ final class EveryPageIT {
     PAGES.put("alert-settings", "/settings/alerts");
     PAGES.put("access", "/access");
     PAGES.put("access-keys", "/access/keys");
-    PAGES.put("access-user", "/access/users/new");
+    PAGES.put("access-user", "/access/new-user");
     PAGES.put("account", "/account");
     PAGES.put("audit", "/audit");
     PAGES.put("errors", "/errors");

@@ -82,7 +82,7 @@ record FormAction(
             .boundTo(editCluster),
         change(
                 "inventoryClusterPage.create",
-                "/inventory/clusters/new",
+                "/inventory/new-cluster",
                 "save",
                 "cluster",
                 "spare",
@@ -102,7 +102,7 @@ record FormAction(
             .boundTo(editCluster),
         query(
             "discoverPage.find",
-            "/inventory/clusters/discover",
+            "/inventory/discover",
             "find",
             "host",
             "127.0.0.1",
@@ -116,7 +116,7 @@ record FormAction(
             "eu-west-1"),
         change(
                 "discoverPage.create",
-                "/inventory/clusters/discover",
+                "/inventory/discover",
                 "create",
                 "name",
                 "spare",
@@ -202,7 +202,7 @@ record FormAction(
                     "{'address': '%s'}".formatted(it.inbox.address()))),
         change(
             "userPage.save",
-            "/access/users/new",
+            "/access/new-user",
             "save",
             "name",
             "form.added",

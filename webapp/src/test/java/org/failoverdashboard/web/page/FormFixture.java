@@ -17,7 +17,7 @@ import org.failoverdashboard.web.system.WebhookInbox;
 
 /** Provides one of everything that a form can change, and changes it as another user would. */
 final class FormFixture implements AutoCloseable {
-  /** An administrator who submits the forms, so that the audit log tells their changes apart. */
+  /** An administrator who submits the forms, so that the audit log identifies their changes. */
   static final String USER = "form.admin";
 
   static final String PRIMARY = "spare-eu-west-1";

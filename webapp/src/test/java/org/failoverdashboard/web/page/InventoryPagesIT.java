@@ -35,7 +35,7 @@ final class InventoryPagesIT extends BrowserTestBase {
 
   @Test
   void createsEditsAndDeletesRegion() {
-    dashboardBrowser.signIn("/inventory/regions/new");
+    dashboardBrowser.signIn("/inventory/new-region");
     dashboardBrowser.fill("code", "il-central-1");
     dashboardBrowser.fill("name", "Tel Aviv");
     dashboardBrowser.fill("latitude", "32.08");
@@ -62,7 +62,7 @@ final class InventoryPagesIT extends BrowserTestBase {
 
   @Test
   void allInvalidFieldsShowErrorsAndUrlIsKept() {
-    dashboardBrowser.signIn("/inventory/regions/new");
+    dashboardBrowser.signIn("/inventory/new-region");
     dashboardBrowser.fill("code", "eu-central-1");
     dashboardBrowser.fill("name", "Twice");
     dashboardBrowser.fill("latitude", "north");
@@ -76,7 +76,7 @@ final class InventoryPagesIT extends BrowserTestBase {
     dashboardBrowser.press("save");
     assertThat(dashboardBrowser.fieldError("code")).containsText("already");
     assertThat(dashboardBrowser.fieldError("latitude")).containsText("90");
-    assertThat(page.url()).endsWith("/inventory/regions/new");
+    assertThat(page.url()).endsWith("/inventory/new-region");
     assertThat(dashboardBrowser.field("name")).hasValue("Twice");
     dashboardBrowser.screenshot("inventory-region-wrong");
   }
@@ -188,14 +188,14 @@ final class InventoryPagesIT extends BrowserTestBase {
 
   @Test
   void newClusterIsCheckedByDefault() {
-    dashboardBrowser.signIn("/inventory/clusters/new");
+    dashboardBrowser.signIn("/inventory/new-cluster");
 
     assertThat(dashboardBrowser.field("check")).isChecked();
   }
 
   @Test
   void addingUnreachableNodeIsRejected() {
-    dashboardBrowser.signIn("/inventory/clusters/catalog/nodes/new");
+    dashboardBrowser.signIn("/inventory/clusters/catalog/new-node");
     dashboardBrowser.fill("name", "catalog-nowhere");
     page.locator("[id='form:region']").selectOption("us-west-2");
     dashboardBrowser.fill("host", "no-such-host.invalid");

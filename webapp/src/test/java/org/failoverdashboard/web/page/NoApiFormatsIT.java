@@ -180,7 +180,6 @@ final class NoApiFormatsIT extends BrowserTestBase {
     List<String> paths =
         Stream.of(
                 pages(SpareCluster.NAME, SpareCluster.NODE, SpareCluster.REGION, OTHER_USER),
-                pages(SpareCluster.NAME, "new", "new", "new"),
                 Stream.of("pooler", "dns", "address")
                     .map(form -> "/inventory/clusters/spare/clients?edit=" + form)
                     .toList())

@@ -73,7 +73,7 @@ final class PermissionsEndIT extends BrowserTestBase {
     }
     softly.assertAll();
 
-    // The page has stayed open. It must go on receiving the other cluster, and only that one.
+    // The page has stayed open. It must still receive the other cluster, and only that one.
     postAction("catalog", "pause");
     try {
       assertThat(clusterRow("catalog")).containsText("Paused");

@@ -18,7 +18,7 @@ final class RolesInPagesIT extends BrowserTestBase {
 
   @Test
   void viewerHasReadOnlyAccessUntilDeleted() {
-    dashboardBrowser.signIn("/access/users/new");
+    dashboardBrowser.signIn("/access/new-user");
     dashboardBrowser.fill("name", "page.viewer");
     dashboardBrowser.fill("password", "short");
     setGrants("viewer, boss");

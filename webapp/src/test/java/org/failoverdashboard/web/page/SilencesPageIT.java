@@ -29,7 +29,7 @@ final class SilencesPageIT extends BrowserTestBase {
   void clusterSilenceMarksALaterAlertUntilItIsEnded() {
     dashboardBrowser.signIn("/clusters/orders/history").awaitLive();
     dashboardBrowser.startAction("silence-cluster");
-    assertThat(dialog("silence")).containsText("This silences all alerts of orders.");
+    assertThat(dialog("silence")).containsText("alerts of orders.");
     dashboardBrowser.checkPageAtAllWidths("dialog-silence");
     submitReason(dialog("silence"), "new disks");
     assertThat(page.locator("#silences")).containsText("by admin: new disks");

@@ -123,7 +123,8 @@ public final class OwnershipChecks {
                           Hit.clusterWide(
                               ownershipMarker.installation()
                                   + ", instance "
-                                  + ownershipMarker.instance())))
+                                  + ownershipMarker.instance(),
+                              "")))
               .texts(
                   "the servers carry the ownership marker of another installation",
                   "This cluster is monitored only, because another installation of Failover Dashboard manages it: {name}.",
