@@ -20,7 +20,7 @@ export const zoneName = () => (setting("zone") === "utc" ? "UTC" : Intl.DateTime
 
 /** Renders a sentence that the server wrote for the API or the log: times in the user's zone, other literals as code. */
 export function readable(text) {
-  return text.split(LITERAL).map((part, index, parts) => {
+  return (text ?? "").split(LITERAL).map((part, index, parts) => {
     if (index % 2 === 0) return part;
     // An example must stay as it has to be typed.
     const time = TIME.test(part) && !Number.isNaN(Date.parse(part)) && !parts[index - 1].endsWith("such as ");

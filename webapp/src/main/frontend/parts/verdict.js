@@ -71,4 +71,4 @@ const problem = ({ key, look, cause, forecast }, link) => look && h("p", { class
 
 /** Collapsed, so that the page recommends one action at a time. */
 const fix = ({ key, advice, statement, node }) =>
-  statement && h("details", { class: "fix", "data-key": `fix ${key}` }, h("summary", null, "How to fix it"), h("p", { class: "quiet" }, readable(advice ?? "")), copyable(statement, node));
+  statement && h("details", { class: "fix", "data-key": `fix ${key}` }, h("summary", null, "How to fix it"), h("p", { class: "quiet" }, readable(advice)), copyable(statement, node));

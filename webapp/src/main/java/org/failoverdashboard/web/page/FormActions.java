@@ -2,6 +2,10 @@ package org.failoverdashboard.web.page;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import jakarta.enterprise.context.RequestScoped;
+import jakarta.faces.component.UIForm;
+import jakarta.faces.component.visit.VisitContext;
+import jakarta.faces.component.visit.VisitHint;
+import jakarta.faces.component.visit.VisitResult;
 import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
@@ -9,6 +13,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -119,10 +124,24 @@ public class FormActions {
   /** Returns what to show above the page about the last submission, or null. */
   public @Nullable FormResult getResult() {
     FacesContext faces = FacesContext.getCurrentInstance();
-    // Faces silently ignores a button that the page no longer renders.
-    if (faces.isPostback() && !faces.isValidationFailed() && !FormActionAuthorizer.hasRun(faces)) {
+    if (faces.isPostback() && !showsOutcome(faces)) {
       return UNAVAILABLE;
     }
     return (FormResult) faces.getExternalContext().getRequestMap().get(FormResult.class.getName());
+  }
+
+  /** Faces is silent about a button or form that the page no longer renders. */
+  private static boolean showsOutcome(FacesContext faces) {
+    boolean processed = faces.isValidationFailed() || FormActionAuthorizer.hasRun(faces);
+    return processed
+        && faces
+            .getViewRoot()
+            .visitTree(
+                VisitContext.createVisitContext(
+                    faces, null, EnumSet.of(VisitHint.SKIP_UNRENDERED, VisitHint.SKIP_ITERATION)),
+                (_, component) ->
+                    component instanceof UIForm it && it.isSubmitted()
+                        ? VisitResult.COMPLETE
+                        : VisitResult.ACCEPT);
   }
 }

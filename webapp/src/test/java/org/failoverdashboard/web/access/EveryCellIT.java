@@ -14,8 +14,10 @@ import org.assertj.core.api.SoftAssertions;
 import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.web.access.AccessRule.EntryPointType;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.failoverdashboard.web.system.WebhookInbox;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,6 +93,25 @@ final class EveryCellIT {
    */
   @Test
   void formsRejectRolesWithoutPermission() throws Exception {
+    // Some forms appear only while a key or a channel exists.
+    DashboardClient client = RunningSystem.get().dashboard().client();
+    String channel = "/api/v1/alerting/channels/cell";
+    String key =
+        client
+            .send("POST", "/api/v1/keys", "{\"name\":\"cell\",\"grants\":[\"viewer\"]}")
+            .body()
+            .at("/key/id")
+            .asText();
+    try (WebhookInbox inbox = WebhookInbox.open()) {
+      client.send("PUT", channel, "{\"address\":\"%s\"}".formatted(inbox.address()));
+      submitEveryFormWithoutPermission();
+    } finally {
+      client.send("DELETE", channel, "");
+      client.send("DELETE", "/api/v1/keys/" + key, "");
+    }
+  }
+
+  private static void submitEveryFormWithoutPermission() throws Exception {
     Map<String, String> addresses = formPagePaths();
     SoftAssertions softly = new SoftAssertions();
     for (FormButton button : FormButton.findAll()) {
@@ -137,8 +158,7 @@ final class EveryCellIT {
   /** Where each page with a form is found, about something that exists. */
   private static Map<String, String> formPagePaths() throws Exception {
     String report = createReportWithFollowUp();
-    // Without a key, the page has no forms to rotate or revoke one.
-    staff.admin().rest("POST", "/keys", "{\"name\":\"cell\",\"grants\":[\"viewer\"]}");
+
     String cluster = "/inventory/clusters/catalog";
     return Map.ofEntries(
         Map.entry("account.xhtml", "/account"),
