@@ -32,7 +32,9 @@ function write() {
   for (const element of document.querySelectorAll("time.utc[datetime]:not([datetime=''])")) {
     const at = element.dateTime;
     element.title = utc(at);
-    show(element, h("span", { class: "on-screen" }, stamp(at, true)), h("span", { class: "on-paper" }, utc(at)));
+    // Only a record of events needs milliseconds.
+    const exact = element.closest(".report, #audit") !== null;
+    show(element, h("span", { class: "on-screen" }, stamp(at, exact)), h("span", { class: "on-paper" }, utc(at)));
   }
   for (const element of document.querySelectorAll("[data-recorded]")) show(element, readable(element.dataset.recorded));
   for (const field of document.querySelectorAll("input[data-user-zone]")) field.value = zoneName();
