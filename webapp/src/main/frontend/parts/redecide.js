@@ -48,7 +48,7 @@ export class Redecide {
     } catch (refusal) {
       if (asked !== this.#asked) return;
       const rest = this.#wrong(refusal.errors ?? []);
-      show(out, h("p", { class: "doubt" }, rest.length > 0 ? rest.map(({ field, reason }) => `The value of “${words(field)}” ${reason}.`).join(" ") : refusal.message));
+      show(out, h("p", { class: "doubt" }, rest.length > 0 ? rest.map(({ field, reason }) => `The value of “${words(field)}” ${reason}.`).join(" ") : refusal.errors?.length > 0 ? "Correct the marked values, and try again." : refusal.message));
     }
   }
 

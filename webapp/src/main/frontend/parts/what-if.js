@@ -1,5 +1,6 @@
 // Predicted decisions for the failure of a primary or a region.
 
+import { readable } from "../frame/times.js";
 import { h, show } from "../lib/dom.js";
 import { bytes, duration, since } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
@@ -72,7 +73,7 @@ export function explained({ decision, estimate, why_first: why, acts_in_ms: acts
     h("dl", { class: "risk", "data-key": "risk" }, risk(decision), takes(estimate)),
     ...(list(actsIn ? "Delayed by" : "Blocked by", decision.vetoes, veto) || []),
     ...(list("Candidates (best first)", decision.candidates, candidate) || []),
-    why && h("p", { class: "quiet", "data-key": "why-first" }, h("b", null, decision.would_promote), ` ranks first. ${why}`),
+    why && h("p", { class: "quiet", "data-key": "why-first" }, h("b", null, decision.would_promote), readable(` ranks first. ${why}`)),
     ...((decision.votes.length > 1 && list("Voting instances", decision.votes, ({ observer }) => observer)) || []),
   ];
 }
@@ -92,7 +93,7 @@ const risk = ({ bytes_at_risk: atRisk, loss_excluded: excluded, loss }) =>
 const takes = ({ duration_ms: ms, reason }) =>
   h("div", null, h("dt", null, "Estimated duration"), h("dd", null, ms === null ? "unknown" : duration(ms)), h("dd", { class: "quiet" }, reason));
 
-export const veto = ({ guard, reason, override }) => [h("code", null, guard), ` ${reason}`, override && h("span", { class: "quiet" }, `; ${override}`)];
+export const veto = ({ guard, reason, override }) => [h("code", null, guard), ...readable(` ${reason}`), override && h("span", { class: "quiet" }, readable(`; ${override}`))];
 
 export const table = (label, columns, rows) =>
   h(

@@ -303,7 +303,7 @@ final class InventoryPagesIT extends BrowserTestBase {
     dashboardBrowser.press("save");
     assertThat(dashboardBrowser.field("cool_down_ms")).hasValue("61 s");
     dashboardBrowser.open("/inventory");
-    Download export = page.waitForDownload(() -> page.getByText("Export").click());
+    Download export = page.waitForDownload(() -> page.locator("a:text-is('Export')").click());
     assertThat(export.suggestedFilename()).isEqualTo("inventory.yaml");
     assertThat(Files.readString(export.path()))
         .contains("name: found", "cool_down_ms: 61000")

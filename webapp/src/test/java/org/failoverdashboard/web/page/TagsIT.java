@@ -123,7 +123,7 @@ final class TagsIT extends BrowserTestBase {
   void invalidTagShowsFieldError() {
     dashboardBrowser.signIn("/inventory");
     page.waitForURL("**/inventory");
-    for (String path : List.of("clusters/orders", "clusters/new", "regions/us-west-2")) {
+    for (String path : List.of("clusters/orders", "new-cluster", "regions/us-west-2")) {
       dashboardBrowser.open("/inventory/" + path);
       dashboardBrowser.fill("tags", "fine, Not Fine");
       dashboardBrowser.press("save");
