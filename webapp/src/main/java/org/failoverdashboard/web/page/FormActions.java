@@ -2,10 +2,8 @@ package org.failoverdashboard.web.page;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import jakarta.enterprise.context.RequestScoped;
+import jakarta.faces.component.UIComponent;
 import jakarta.faces.component.UIForm;
-import jakarta.faces.component.visit.VisitContext;
-import jakarta.faces.component.visit.VisitHint;
-import jakarta.faces.component.visit.VisitResult;
 import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
@@ -13,7 +11,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -132,16 +129,16 @@ public class FormActions {
 
   /** Faces is silent about a button or form that the page no longer renders. */
   private static boolean showsOutcome(FacesContext faces) {
-    boolean processed = faces.isValidationFailed() || FormActionAuthorizer.hasRun(faces);
-    return processed
-        && faces
-            .getViewRoot()
-            .visitTree(
-                VisitContext.createVisitContext(
-                    faces, null, EnumSet.of(VisitHint.SKIP_UNRENDERED, VisitHint.SKIP_ITERATION)),
-                (_, component) ->
-                    component instanceof UIForm it && it.isSubmitted()
-                        ? VisitResult.COMPLETE
-                        : VisitResult.ACCEPT);
+    return (faces.isValidationFailed() || FormActionAuthorizer.hasRun(faces))
+        && showsSubmittedForm(faces.getViewRoot());
+  }
+
+  private static boolean showsSubmittedForm(UIComponent component) {
+    boolean hasForm =
+        component instanceof UIForm form
+            ? form.isSubmitted()
+            : component.getChildren().stream().anyMatch(FormActions::showsSubmittedForm);
+    // This order matters: whether the result itself is rendered depends on this method.
+    return hasForm && component.isRendered();
   }
 }

@@ -19,7 +19,7 @@ record FormButton(String file, String name, String action) {
   private static final Path PAGES_DIRECTORY = Path.of("src", "main", "webapp");
   private static final Pattern BUTTON_PATTERN =
       Pattern.compile("<[hp]:command\\w+ id=\"(\\w+)\"[^>]*\\saction=\"#\\{([^}]*)}\"");
-  private static final Pattern FORM_PATTERN = Pattern.compile("<h:form id=\"(\\w+)\"");
+  private static final Pattern FORM_PATTERN = Pattern.compile("<h:form id=\"([\\w-]+)\"");
 
   /** All there are, as they are written and whether or not anybody is shown them. */
   static List<FormButton> findAll() {

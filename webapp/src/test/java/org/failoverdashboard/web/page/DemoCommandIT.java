@@ -55,7 +55,7 @@ final class DemoCommandIT {
     Locator report = page.locator("#lost");
     assertThat(report).containsText(Pattern.compile("[1-9]\\d* lost transactions on " + PRIMARY));
     assertThat(report.getByLabel(Pattern.compile("SQL of .*ticks"))).isVisible();
-    assertThat(page.locator("main")).not().containsText("0 of 1 dependents");
+    assertThat(page.locator("main")).containsText("1 of 1 dependents returned");
     screenshot(page, "demo-report");
 
     page.navigate("/");
