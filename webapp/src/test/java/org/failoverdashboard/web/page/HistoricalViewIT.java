@@ -212,7 +212,9 @@ final class HistoricalViewIT {
     browser().find("#past-moment").fill("2001-01-01T00:00:01");
     browser().find("#past [type=submit]").click();
     assertThat(browser().find("#past-notice")).containsText("is before the stored history");
-    assertThat(browser().find("#past-notice time")).hasCount(1);
+    assertThat(browser().find("#past-notice").innerText())
+        .containsOnlyOnce("before the stored history")
+        .doesNotContainPattern("\\dT\\d");
     assertThat(browser().violations()).isEmpty();
     browser().open("/?at=yesterday");
     assertThat(browser().find("#past-notice")).containsText("must be a time");
