@@ -54,7 +54,9 @@ final class IncidentReportIT extends BrowserFaultTestBase {
     dashboardBrowser.field("how").fill("It lies in the ground");
     dashboardBrowser.press("done");
     assertThat(dashboardBrowser.find("li[data-done='true']")).containsText("It lies in the ground");
-    assertThat(dashboardBrowser.find("#deeds li:is(:has-text('note added'), :has-text('follow up'))")).hasCount(3);
+    assertThat(
+            dashboardBrowser.find("#deeds li:is(:has-text('note added'), :has-text('follow up'))"))
+        .hasCount(3);
     dashboardBrowser.page().emulateMedia(new Page.EmulateMediaOptions().setMedia(Media.PRINT));
     assertThat(dashboardBrowser.find(".bar")).isHidden();
     dashboardBrowser.screenshot("incident-report-print");
