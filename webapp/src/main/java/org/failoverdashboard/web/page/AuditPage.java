@@ -2,11 +2,9 @@ package org.failoverdashboard.web.page;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.faces.context.ExternalContext;
-import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
-import java.io.IOException;
+import jakarta.servlet.http.HttpServletRequest;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,6 +12,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
@@ -35,6 +35,7 @@ public class AuditPage {
 
   @Inject private AuditLog auditLog;
   @Inject private Caller caller;
+  @Inject private HttpServletRequest request;
   private final Map<String, String> filterValues = new LinkedHashMap<>();
   private final Map<String, String> errors = new HashMap<>();
   private final List<RecordedEvent> events = new ArrayList<>();
@@ -44,10 +45,8 @@ public class AuditPage {
 
   @PostConstruct
   void init() {
-    Map<String, String> parameters =
-        FacesContext.getCurrentInstance().getExternalContext().getRequestParameterMap();
-    FILTER_NAMES.forEach(name -> filterValues.put(name, parameters.getOrDefault(name, "").strip()));
-    cursor = parameters.getOrDefault("cursor", "");
+    FILTER_NAMES.forEach(name -> filterValues.put(name, parameter(name).strip()));
+    cursor = parameter("cursor");
     try {
       loadEvents(buildFilter().query(caller.auditableClusters()), parseCursor(cursor));
     } catch (InvalidInputException invalid) {
@@ -55,6 +54,10 @@ public class AuditPage {
     } catch (HistoryUnavailableException e) {
       unavailableMessage = String.valueOf(e.getMessage());
     }
+  }
+
+  private String parameter(String name) {
+    return Objects.requireNonNullElse(request.getParameter(name), "");
   }
 
   private AuditFilter buildFilter() {
@@ -84,22 +87,14 @@ public class AuditPage {
     }
   }
 
-  /** Starts the export that the form asked for. With an invalid filter, the page shows why. */
-  public void redirectToExport() throws IOException {
-    FacesContext faces = FacesContext.getCurrentInstance();
-    ExternalContext context = faces.getExternalContext();
-    String format = context.getRequestParameterMap().getOrDefault("export", "");
-    if (!format.isEmpty()
-        && !faces.isPostback()
-        && errors.isEmpty()
-        && unavailableMessage.isEmpty()) {
-      context.redirect(
-          "%s/api/v1/audit/export?format=%s%s"
-              .formatted(
-                  context.getRequestContextPath(),
-                  urlEncode(format),
-                  getQuery().isEmpty() ? "" : "&" + getQuery()));
-    }
+  /** Returns the path of the export. It is empty for an invalid filter, which the page explains. */
+  public Optional<String> exportPath(String format) {
+    return errors.isEmpty() && unavailableMessage.isEmpty()
+        ? Optional.of(
+            "/api/v1/audit/export?format="
+                + urlEncode(format)
+                + (getQuery().isEmpty() ? "" : "&" + getQuery()))
+        : Optional.empty();
   }
 
   /** Returns the filter values by name. */

@@ -7,6 +7,7 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,6 +40,7 @@ public class DashboardPageServlet extends HttpServlet {
   private static final Set<String> OVERVIEW_PATHS = Set.of("/clusters", "/regions", "/moves");
 
   @Inject private transient PageResolver pageResolver;
+  @Inject private transient AuditPage auditPage;
 
   @Override
   protected void doGet(HttpServletRequest request, HttpServletResponse response)
@@ -49,6 +51,11 @@ public class DashboardPageServlet extends HttpServlet {
       response.sendRedirect(request.getContextPath() + "/");
       return;
     }
+    Optional<String> export = auditExportPath(request);
+    if (export.isPresent()) {
+      response.sendRedirect(request.getContextPath() + export.get());
+      return;
+    }
     if (servletPath.equals("/clusters")) {
       Matcher tabMatcher = CLUSTER_TAB_PATTERN.matcher(subPath);
       boolean hasTab = tabMatcher.matches();
@@ -56,6 +63,15 @@ public class DashboardPageServlet extends HttpServlet {
       subPath = hasTab ? tabMatcher.group(1) : subPath;
     }
     resolvePage(servletPath, subPath).render(request, response);
+  }
+
+  /** The audit page's export buttons submit its filter form. */
+  private Optional<String> auditExportPath(HttpServletRequest request) {
+    return request.getServletPath().equals("/audit") && request.getMethod().equals("GET")
+        ? Optional.ofNullable(request.getParameter("export"))
+            .filter(format -> !format.isEmpty())
+            .flatMap(auditPage::exportPath)
+        : Optional.empty();
   }
 
   /** Accepts POST because every page contains the sign-out form. */

@@ -19,7 +19,7 @@ class QueryParameterValidatorTest {
   @Test
   void findsMethodAndBeanParameters() {
     assertThat(IMPORT_PARAMETERS)
-        .containsOnlyKeys("check", "dry_run", "prune")
+        .containsOnlyKeys("check", "dry_run", "preview_digest", "prune")
         .containsValue(boolean.class);
     assertThat(QueryParameterValidator.declaredParameters(method(EventsResource.class, "events")))
         .containsKeys("stream", "correlation", "cursor", "limit");
