@@ -21,7 +21,7 @@ final class SpareCluster {
         - name: spare
           paused: true
           nodes:
-            - {name: spare-1, region: spare-region, role: primary, host: 127.0.0.1, port: %d, user: nobody, password: unused}
+            - {name: spare-1, region: spare-region, role: primary, host: 127.0.0.1, port: %d, user: failover, password: unused}
       """;
 
   private final RunningSystem system = RunningSystem.get();
