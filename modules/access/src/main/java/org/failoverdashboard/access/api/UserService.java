@@ -12,7 +12,7 @@ import org.failoverdashboard.regions.api.errors.StaleVersionException;
  * seconds. Changes require the control database.
  */
 public interface UserService {
-  /** Skips the version check. It is not -1, which stands for a form without a version. */
+  /** Skips the version check. */
   long ANY_VERSION = Long.MIN_VALUE;
 
   /** Returns all users, sorted by name. */
