@@ -12,8 +12,9 @@ const GROUPS = {
   "Failover": {
     automatic_failover: ["Automatic failover", (value) => (value ? "on" : "off")],
     profile: ["Timing profile", String],
+    other_domains: ["Failover to another failure domain", (value) => (value === "manual" ? "on approval" : "automatic")],
     max_loss_bytes: ["Maximum data loss", (value) => (value === 0 ? "none" : bytes(value))],
-    synchronous_goal: ["Synchronous replication goal", (value) => (value === "none" ? "not managed" : `survive the loss of a ${value}`)],
+    synchronous_goal: ["Synchronous replication goal", (value) => (value === "none" ? "not managed" : `survive the loss of a ${value === "domain" ? "failure domain" : value}`)],
     on_no_standby: ["When no standby meets the goal", (value) => (value === "continue" ? "continue and alert" : "block commits")],
   },
   "Failure detection": {

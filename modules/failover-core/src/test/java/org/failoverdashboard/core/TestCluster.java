@@ -335,7 +335,8 @@ public final class TestCluster {
         node.promotion(),
         priority,
         maintenance,
-        suspension);
+        suspension,
+        region);
   }
 
   /** The order in which the inventory lists them. */

@@ -97,7 +97,7 @@ public class SynchronousReplicationResource {
   @APIResponse(responseCode = "404", ref = "Problem")
   public SynchronousPreview previewSynchronous(
       @PathParam("name") String name,
-      @Parameter(description = "node or region; the default is region") @QueryParam("goal")
+      @Parameter(description = "node, region or domain; the default is region") @QueryParam("goal")
           @Nullable String goal,
       @Parameter(
               description =
@@ -169,12 +169,12 @@ public class SynchronousReplicationResource {
           "Sets each standby's application_name to its node name, and a policy that allows no data loss."
               + " Failover Dashboard then maintains synchronous_standby_names on every node."
               + " Refused if a custom list exists. With a single standby, on_no_standby is required."
-              + " An explicit goal=region needs a second region, and with only two also on_no_standby.")
+              + " An explicit goal region or domain needs a second one, and with only two also on_no_standby.")
   @APIResponse(responseCode = "200", description = "The setting now in effect")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Waiting introduce(
       @PathParam("name") String name,
-      @Parameter(description = "node or region; the default is region") @QueryParam("goal")
+      @Parameter(description = "node, region or domain; the default is region") @QueryParam("goal")
           @Nullable String goal,
       @Parameter(
               description =
@@ -250,7 +250,7 @@ public class SynchronousReplicationResource {
     SynchronousChoice choice =
         new SynchronousChoice(SynchronousGoal.of(goal), NoStandbyAction.of(onNoStandby));
     if (goal != null && (choice.goal() == null || choice.goal() == SynchronousGoal.NONE)) {
-      throw new InvalidInputException("goal", "must be node or region");
+      throw new InvalidInputException("goal", "must be node, region or domain");
     }
     if (onNoStandby != null && choice.onNoStandby() == null) {
       throw new InvalidInputException("on_no_standby", "must be block or continue");

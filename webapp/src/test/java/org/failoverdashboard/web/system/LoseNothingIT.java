@@ -32,7 +32,7 @@ final class LoseNothingIT extends UnchangedInventory {
                 .asText())
         .contains(standby.name(), "commits block");
     assertThat(adminRestClient.post(path + "?goal=zone", JSON, "{}").text())
-        .contains("must be node or region");
+        .contains("must be node, region or domain");
     try {
       set(standby, "synchronous_standby_names", "chosen");
       AdminRestClient.Answer rejection = adminRestClient.post(path, JSON, "{}");

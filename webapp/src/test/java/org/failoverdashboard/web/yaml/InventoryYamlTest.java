@@ -66,7 +66,8 @@ class InventoryYamlTest {
                         "continue",
                         true,
                         1L << 30,
-                        60_000L),
+                        60_000L,
+                        "manual"),
                     true,
                     List.of("production", "team:payments"),
                     List.of(node("0123")))));

@@ -350,7 +350,8 @@ class NotificationPlannerTest {
             Promotion.ALLOWED,
             0,
             true,
-            since == null ? null : new Suspension(Actor.user("ann"), since, "a new disk"));
+            since == null ? null : new Suspension(Actor.user("ann"), since, "a new disk"),
+            "a");
     return new Cluster(
         new ClusterId(new UUID(0, 2)), name, Policy.DEFAULT, List.of(node), 1, null, false, 1);
   }

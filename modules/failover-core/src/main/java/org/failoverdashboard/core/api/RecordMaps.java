@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.failoverdashboard.common.StoredNames;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
@@ -108,8 +109,8 @@ public final class RecordMaps {
           rawValue instanceof Map<?, ?> nestedMap
                   && nestedMap.get(REFERENCE_KEY) instanceof String referenceName
               ? componentValues.get(referenceName)
-              : rawValue == null && type == Policy.class
-                  ? componentValue(component, Policy.FASTEST) // the snapshot predates this field
+              : rawValue == null
+                  ? valueIfMissing(component, componentValues)
                   : convertValue(rawValue, component.getGenericType());
       if (value == null && !component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
         throw new IllegalArgumentException(type.getSimpleName() + " is missing " + component);
@@ -123,6 +124,18 @@ public final class RecordMaps {
       Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
       throw new IllegalArgumentException("Invalid " + type.getSimpleName() + ": " + cause, e);
     }
+  }
+
+  /** Completes a snapshot that predates the component. */
+  private static @Nullable Object valueIfMissing(
+      RecordComponent component, Map<String, @Nullable Object> earlierValues) {
+    if (component.getDeclaringRecord() == Policy.class) {
+      return componentValue(component, Policy.FASTEST);
+    }
+    return component.getDeclaringRecord() == Node.class
+            && component.getName().equals("failureDomain")
+        ? earlierValues.get("region")
+        : convertValue(null, component.getGenericType());
   }
 
   private static @Nullable Object convertValue(@Nullable Object rawValue, Type type) {

@@ -116,7 +116,7 @@ public final class CandidateSelector {
     if (node.promotion() == Promotion.NEVER) {
       return "is marked never to be promoted";
     }
-    if (node.promotion() == Promotion.CLOSED && !isRegionAllowed(preFailoverTopology, node)) {
+    if (node.promotion().isClosed() && !isRegionAllowed(preFailoverTopology, node)) {
       return closedRegionReason(node);
     }
     if (standbyPosition == null) {
@@ -233,7 +233,7 @@ public final class CandidateSelector {
   }
 
   private static boolean isInClosedRegion(PromotionCandidate candidate) {
-    return candidate.node().promotion() == Promotion.CLOSED;
+    return candidate.node().promotion().isClosed();
   }
 
   /**

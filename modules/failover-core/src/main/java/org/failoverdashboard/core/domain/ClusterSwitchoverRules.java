@@ -16,7 +16,6 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /**
  * Decides whether a main cluster can switch over to its standby cluster, and checks the progress.
@@ -130,7 +129,7 @@ public final class ClusterSwitchoverRules {
       return Optional.of(
           "the leader of %s is not streaming from %s".formatted(standby.name(), mainSide.name()));
     }
-    if (standby.leaderNode().filter(it -> it.promotion() == Promotion.ALLOWED).isEmpty()) {
+    if (standby.leaderNode().filter(it -> it.promotion().mayBecomePrimary()).isEmpty()) {
       return Optional.of(
           "the leader of %s is in a closed region or is excluded from promotion"
               .formatted(standby.name()));

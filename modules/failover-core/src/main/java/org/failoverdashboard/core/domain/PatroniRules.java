@@ -116,7 +116,8 @@ public final class PatroniRules {
    * inventory excludes from promotion.
    */
   private static boolean allNodesPromotable(Cluster cluster) {
-    return cluster.nodes().stream().allMatch(node -> node.promotion() == Promotion.ALLOWED);
+    return cluster.nodes().stream()
+        .allMatch(node -> node.promotion() == Promotion.ALLOWED && !cluster.needsApproval(node));
   }
 
   /**

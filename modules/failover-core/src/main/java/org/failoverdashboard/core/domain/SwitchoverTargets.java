@@ -17,7 +17,6 @@ import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +101,7 @@ public final class SwitchoverTargets {
       PromotionCandidate candidate, @Nullable NodeId requestedTarget) {
     Node node = candidate.node();
     boolean staysInClosedRegion =
-        candidate.eligible() && requestedTarget == null && node.promotion() == Promotion.CLOSED;
+        candidate.eligible() && requestedTarget == null && node.promotion().isClosed();
     boolean entersClosedRegion =
         CandidateSelector.closedRegionReason(node).equals(candidate.blockedBy());
     return staysInClosedRegion || entersClosedRegion

@@ -15,7 +15,6 @@ import org.failoverdashboard.core.api.FindingAlert;
 import org.failoverdashboard.core.api.FindingAlert.Evidence;
 import org.failoverdashboard.core.readiness.HostCheck.Subject;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /** Turns failed tests on the hosts into findings. */
 final class HostChecks {
@@ -134,7 +133,7 @@ final class HostChecks {
     return context
         .standbys()
         .filter(candidate ->
-            candidate.node().promotion() == Promotion.ALLOWED
+            candidate.node().promotion().mayBecomePrimary()
                 && !context.cluster().policy().continuesWithoutStandby())
         .flatMap(candidate -> {
           String name = candidate.node().name();

@@ -14,7 +14,6 @@ import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /** Requires proof that the standbys whose confirmation a new primary needs can log in to it. */
 public final class LoginChecks {
@@ -32,7 +31,7 @@ public final class LoginChecks {
 
   /** Returns whether commits would block after this standby's promotion unless others log in. */
   public static boolean needsLogins(Cluster cluster, ServerInspection standby) {
-    return standby.node().promotion() == Promotion.ALLOWED
+    return standby.node().promotion().mayBecomePrimary()
         && !cluster.policy().continuesWithoutStandby()
         && ReadinessContext.requiredStandbyCount(standby) > 0;
   }

@@ -21,7 +21,6 @@ import org.failoverdashboard.monitoring.api.observations.SharedApplicationName;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /**
  * The input of the readiness checks for one cluster.
@@ -123,7 +122,7 @@ record ReadinessContext(
   }
 
   Stream<ServerInspection> promotionAllowedStandbys() {
-    return standbys().filter(standby -> standby.node().promotion() == Promotion.ALLOWED);
+    return standbys().filter(standby -> standby.node().promotion().mayBecomePrimary());
   }
 
   Stream<ServerInspection.Fact> primaryFacts(Kind kind) {

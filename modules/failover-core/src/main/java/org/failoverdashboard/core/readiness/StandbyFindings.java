@@ -149,7 +149,7 @@ final class StandbyFindings {
   /** Finds standbys whose password file has no entry for another candidate. */
   static Stream<Hit> findMissingPasswords(ReadinessContext context, ServerInspection standby) {
     return context.cluster().nodes().stream()
-        .filter(node -> !node.equals(standby.node()) && node.promotion() == Promotion.ALLOWED)
+        .filter(node -> !node.equals(standby.node()) && node.promotion().mayBecomePrimary())
         .filter(node -> !hasPasswordFor(standby, node))
         .map(node -> Hit.onServer(standby, node.name(), node.replicationAddress().toString()));
   }

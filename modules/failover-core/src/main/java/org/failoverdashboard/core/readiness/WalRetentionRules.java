@@ -6,7 +6,6 @@ import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 
@@ -36,7 +35,7 @@ public final class WalRetentionRules {
   public static long desiredBytes(
       Policy policy, ServerInspection server, Lsn position, List<Long> unarchivedSegments) {
     long policyBytes = policy.walRetentionBytes();
-    if (policyBytes == 0 || isSetByUser(server) || server.node().promotion() != Promotion.ALLOWED) {
+    if (policyBytes == 0 || isSetByUser(server) || !server.node().promotion().mayBecomePrimary()) {
       return policyBytes;
     }
     long limit =

@@ -22,7 +22,6 @@ import org.failoverdashboard.core.api.Dependent;
 import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.core.dependents.PollSurvey;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -257,7 +256,7 @@ public final class LoadBalancerPolls {
           seriesByNode.size() == 1 ? clients.values() : List.of(seriesByNode);
       cluster.nodes().stream()
           .filter(
-              node -> node.promotion() == Promotion.ALLOWED || node.id().equals(cluster.primary()))
+              node -> node.promotion().mayBecomePrimary() || node.id().equals(cluster.primary()))
           .filter(node ->
               seriesByNode.values().stream()
                   .anyMatch(series ->

@@ -18,7 +18,6 @@ import org.failoverdashboard.failover.domain.SlotTask.Warn;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,7 +119,7 @@ public final class SlotRules {
 
   private boolean mayBePrimary(ServerSlotState server) {
     return server.inRecovery()
-        ? server.node().promotion() == Promotion.ALLOWED
+        ? server.node().promotion().mayBecomePrimary()
         : server.node().id().equals(cluster.primary());
   }
 

@@ -6,7 +6,6 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.WalSlotCopy;
 import org.failoverdashboard.failover.domain.SlotTask.Drop;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /**
  * Decides how the physical slots of WAL consumers, such as Barman, survive a promotion. Each
@@ -42,7 +41,7 @@ record WalConsumerSlotRules(ServerSlotState primary, Set<String> nodeSlots, long
   }
 
   private boolean needsCopy(ServerSlotState standby, String original) {
-    return standby.node().promotion() == Promotion.ALLOWED
+    return standby.node().promotion().mayBecomePrimary()
         && WalSlotCopy.canCopy(original)
         && !nodeSlots.contains(original);
   }

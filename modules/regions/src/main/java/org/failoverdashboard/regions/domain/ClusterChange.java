@@ -71,13 +71,14 @@ public record ClusterChange(
         .toList();
   }
 
-  /** Returns the nodes that are removed, or change an address, their region or their promotion. */
+  /** Returns the nodes that are removed, or change an address, their place or their promotion. */
   List<String> alteredNodes() {
     List<String> changed =
         nodesWhere((old, now) ->
             !old.address().equals(now.address())
                 || !old.replicationAddress().equals(now.replicationAddress())
                 || !old.region().equals(now.region())
+                || !old.failureDomain().equals(now.failureDomain())
                 || old.promotion() != now.promotion());
     return Stream.concat(removedNodes().stream().map(DeclaredNode::name), changed.stream())
         .toList();
@@ -109,6 +110,7 @@ public record ClusterChange(
             || !alteredNodes().isEmpty()
             || !addedNodes().isEmpty()
             || changesCommitRule()
+            || changes(it -> it.policy().otherDomains())
             || changes(it -> it.clients().routing().poolers()));
   }
 

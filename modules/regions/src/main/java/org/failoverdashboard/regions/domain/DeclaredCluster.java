@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
@@ -51,10 +50,10 @@ public record DeclaredCluster(
     return policy
         .synchronousGoal()
         .eligible(
-            node(primaryName).orElseThrow().region(),
+            node(primaryName).orElseThrow(),
             nodes.stream()
                 .filter(it -> !it.name().equals(primaryName) && it.promotion() != Promotion.NEVER)
-                .collect(Collectors.toMap(DeclaredNode::name, DeclaredNode::region)));
+                .toList());
   }
 
   public DeclaredCluster withNodes(List<DeclaredNode> newNodes) {

@@ -1,6 +1,7 @@
 package org.failoverdashboard.regions.domain;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,18 @@ import org.failoverdashboard.regions.api.edits.InventoryForm;
 public record DeclaredInventory(List<DeclaredRegion> regions, List<DeclaredCluster> clusters) {
   public DeclaredInventory {
     regions = List.copyOf(regions);
-    clusters = List.copyOf(clusters);
+    // An edit of a region's domain thereby changes its clusters, and passes the same checks.
+    Map<String, String> domains = new HashMap<>();
+    regions.forEach(it -> domains.put(it.code(), it.failureDomain()));
+    clusters =
+        clusters.stream()
+            .map(cluster ->
+                cluster.withNodes(
+                    cluster.nodes().stream()
+                        .map(it ->
+                            it.inDomain(domains.getOrDefault(it.region(), it.failureDomain())))
+                        .toList()))
+            .toList();
   }
 
   public Optional<DeclaredRegion> region(String code) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.Placement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param primary whether it is declared as the primary
  * @param replicationHost null if equal to the host
  * @param replicationPort null if equal to the port
+ * @param failureDomain empty until the node is part of a {@link DeclaredInventory} with its region
  */
 public record DeclaredNode(
     String name,
@@ -28,7 +30,9 @@ public record DeclaredNode(
     boolean maintenance,
     String database,
     String user,
-    PasswordSource secret) {
+    PasswordSource secret,
+    String failureDomain)
+    implements Placement {
 
   public HostPort address() {
     return new HostPort(host, port);
@@ -49,18 +53,23 @@ public record DeclaredNode(
   }
 
   public DeclaredNode withPrimary(boolean other) {
-    return copyWith(other, maintenance, secret);
+    return copyWith(other, maintenance, secret, failureDomain);
   }
 
   DeclaredNode withMaintenance(boolean other) {
-    return copyWith(primary, other, secret);
+    return copyWith(primary, other, secret, failureDomain);
   }
 
   public DeclaredNode withSecret(PasswordSource other) {
-    return copyWith(primary, maintenance, other);
+    return copyWith(primary, maintenance, other, failureDomain);
   }
 
-  private DeclaredNode copyWith(boolean primary, boolean maintenance, PasswordSource secret) {
+  DeclaredNode inDomain(String other) {
+    return copyWith(primary, maintenance, secret, other);
+  }
+
+  private DeclaredNode copyWith(
+      boolean primary, boolean maintenance, PasswordSource secret, String failureDomain) {
     return new DeclaredNode(
         name,
         region,
@@ -74,7 +83,8 @@ public record DeclaredNode(
         maintenance,
         database,
         user,
-        secret);
+        secret,
+        failureDomain);
   }
 
   /** Returns the fields for comparison and display, without the password. */

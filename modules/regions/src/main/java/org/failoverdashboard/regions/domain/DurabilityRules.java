@@ -124,21 +124,23 @@ final class DurabilityRules {
   }
 
   private Optional<String> noRemoteStandbyLeft() {
-    return after.policy().synchronousGoal() == SynchronousGoal.REGION
-            && before.policy().synchronousGoal() == SynchronousGoal.REGION
+    SynchronousGoal goal = after.policy().synchronousGoal();
+    return goal.isRemote()
+            && before.policy().synchronousGoal() == goal
             && hasRemoteStandby(before, eligibleBefore)
             && !hasRemoteStandby(after, eligibleAfter)
             && !eligibleAfter.isEmpty()
         ? Optional.of(
-            "No promotable standby would be left outside the region of %s, so commits would no longer survive the loss of that region. First add a standby in another region, or set synchronous_goal to node."
-                .formatted(primary.name()))
+            "No promotable standby would be left outside the %2$s of %1$s, so commits would no longer survive the loss of that %2$s. First add a standby in another %2$s, or set synchronous_goal to node."
+                .formatted(primary.name(), goal.unit()))
         : Optional.empty();
   }
 
   private static boolean hasRemoteStandby(DeclaredCluster cluster, List<String> standbys) {
-    String region = cluster.primary().orElseThrow().region();
+    SynchronousGoal goal = cluster.policy().synchronousGoal();
+    String home = goal.unitOf(cluster.primary().orElseThrow());
     return standbys.stream()
-        .anyMatch(it -> !cluster.node(it).orElseThrow().region().equals(region));
+        .anyMatch(it -> !goal.unitOf(cluster.node(it).orElseThrow()).equals(home));
   }
 
   /** A new node may still await its data. The writer keeps the present list until it streams. */

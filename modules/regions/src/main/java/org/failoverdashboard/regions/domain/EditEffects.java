@@ -12,6 +12,7 @@ import org.failoverdashboard.regions.api.edits.EditPlan.EffectKind;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.OtherDomains;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.domain.ServerSurvey.NodeName;
 
@@ -118,9 +119,19 @@ final class EditEffects {
             old.promotion() != Promotion.NEVER && now.promotion() == Promotion.NEVER));
     addFor(
         EffectKind.SERVERS,
+        "%s will be promoted only on approval.",
+        change.nodesWhere((old, now) ->
+            old.promotion() != Promotion.MANUAL && now.promotion() == Promotion.MANUAL));
+    addFor(
+        EffectKind.SERVERS,
+        "%s can be promoted again without approval.",
+        change.nodesWhere((old, now) ->
+            old.promotion() == Promotion.MANUAL && now.promotion() == Promotion.ALLOWED));
+    addFor(
+        EffectKind.SERVERS,
         "%s can be promoted again.",
         change.nodesWhere((old, now) ->
-            old.promotion() == Promotion.NEVER && now.promotion() != Promotion.NEVER));
+            old.promotion() == Promotion.NEVER && now.promotion() == Promotion.ALLOWED));
     addFor(
         EffectKind.SERVERS,
         "%s is not promoted, replaced, fenced or rejoined until its maintenance ends.",
@@ -145,6 +156,16 @@ final class EditEffects {
           "Automatic failover is turned %s."
               .formatted(after.policy().automaticFailover() ? "on" : "off"));
     }
+    if (change.changes(EditEffects::standbysInOtherDomains)
+        || change.changes(it -> it.policy().otherDomains())) {
+      List<String> standbys = standbysInOtherDomains(after);
+      add(
+          EffectKind.SERVERS,
+          standbys.isEmpty()
+              ? "No standby needs approval because of its failure domain."
+              : "A failover to another failure domain needs approval. That now applies to %s."
+                  .formatted(String.join(", ", standbys)));
+    }
     if (change.changesManager()) {
       add(
           EffectKind.SERVERS,
@@ -157,6 +178,21 @@ final class EditEffects {
           EffectKind.ROUTING,
           "Only the listed poolers and DNS names follow the primary. A removed one keeps its present target.");
     }
+  }
+
+  /** Returns the standbys that {@code other_domains} restricts. */
+  private static List<String> standbysInOtherDomains(DeclaredCluster cluster) {
+    return cluster
+        .primary()
+        .filter(_ -> cluster.policy().otherDomains() == OtherDomains.MANUAL)
+        .stream()
+        .flatMap(primary ->
+            cluster.nodes().stream()
+                .filter(it -> !it.failureDomain().equals(primary.failureDomain())))
+        .filter(it -> it.promotion() != Promotion.NEVER)
+        .map(DeclaredNode::name)
+        .sorted()
+        .toList();
   }
 
   private void describeDurability(DeclaredCluster before, DeclaredCluster after) {

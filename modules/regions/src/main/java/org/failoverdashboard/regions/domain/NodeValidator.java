@@ -55,7 +55,8 @@ public final class NodeValidator {
             DATABASE_PATTERN,
             DATABASE_RULE),
         fieldValidator.validateText("user", form.user()),
-        readPasswordSource(form, fieldValidator));
+        readPasswordSource(form, fieldValidator),
+        "");
   }
 
   static String readHost(FieldValidator fieldValidator, String field, @Nullable String value) {
@@ -95,9 +96,10 @@ public final class NodeValidator {
   private static Promotion readPromotion(FieldValidator fieldValidator, String text) {
     return switch (text) {
       case "allowed" -> Promotion.ALLOWED;
+      case "manual" -> Promotion.MANUAL;
       case "never" -> Promotion.NEVER;
       default -> {
-        fieldValidator.reject("promotion", "must be allowed or never, was " + text);
+        fieldValidator.reject("promotion", "must be allowed, manual or never, was " + text);
         yield Promotion.NEVER;
       }
     };

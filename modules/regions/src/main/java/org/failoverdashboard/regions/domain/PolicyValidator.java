@@ -11,6 +11,7 @@ import java.util.Set;
 import org.failoverdashboard.regions.api.policy.DailyWindow;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
+import org.failoverdashboard.regions.api.policy.OtherDomains;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
@@ -95,7 +96,8 @@ public final class PolicyValidator {
       case ON_WRITES_STALLED, ON_SILENCE_WITHOUT_QUORUM ->
           FailureResponse.of((String) value) != null ? null : "alert or fail_over";
       case SYNCHRONOUS_GOAL ->
-          SynchronousGoal.of((String) value) != null ? null : "none, node or region";
+          SynchronousGoal.of((String) value) != null ? null : "none, node, region or domain";
+      case OTHER_DOMAINS -> OtherDomains.of((String) value) != null ? null : "automatic or manual";
       case ON_NO_STANDBY -> NoStandbyAction.of((String) value) != null ? null : "block or continue";
       case PROFILE -> TimingProfile.of((String) value) != null ? null : "balanced or fastest";
       case OBJECTIVE_PERCENT ->

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -214,13 +215,13 @@ public class ClusterEntity {
     return version;
   }
 
-  Cluster toCluster() {
+  Cluster toCluster(Map<String, String> domainsByRegion) {
     return new Cluster(
             new ClusterId(id),
             name,
             fromColumn(policy),
             nodes.stream()
-                .map(NodeEntity::toNode)
+                .map(node -> node.toNode(domainsByRegion))
                 .sorted(Comparator.comparing(Node::name))
                 .toList(),
             term,

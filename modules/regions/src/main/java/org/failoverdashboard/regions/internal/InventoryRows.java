@@ -14,6 +14,7 @@ import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.ClusterPort;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.regions.domain.ClusterPorts;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredNode;
@@ -73,9 +74,12 @@ final class InventoryRows {
     for (ClusterEntity cluster : clusters) {
       cluster.nodes().forEach(node -> credentials.put(new NodeId(node.id()), node.toCredentials()));
     }
+    List<Region> allRegions = regions.stream().map(RegionEntity::toRegion).toList();
+    Map<String, String> domains =
+        allRegions.stream().collect(toMap(Region::code, Region::failureDomain));
     return new InventorySnapshot(
-        regions.stream().map(RegionEntity::toRegion).toList(),
-        clusters.stream().map(ClusterEntity::toCluster).toList(),
+        allRegions,
+        clusters.stream().map(row -> row.toCluster(domains)).toList(),
         credentials,
         byCluster(ClusterEntity::patroni),
         byCluster(row -> Optional.of(row.routing())),

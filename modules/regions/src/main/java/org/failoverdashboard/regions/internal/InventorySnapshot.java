@@ -175,6 +175,7 @@ record InventorySnapshot(
         credentials.user(),
         credentials.reference() == null
             ? new PasswordSource.Stored()
-            : new PasswordSource.Reference(credentials.reference()));
+            : new PasswordSource.Reference(credentials.reference()),
+        node.failureDomain());
   }
 }

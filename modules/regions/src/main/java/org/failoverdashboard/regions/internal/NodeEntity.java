@@ -11,6 +11,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.Table;
+import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -117,7 +118,7 @@ public class NodeEntity {
     return name;
   }
 
-  Node toNode() {
+  Node toNode(Map<String, String> domainsByRegion) {
     return new Node(
         new NodeId(id),
         name,
@@ -129,7 +130,8 @@ public class NodeEntity {
         promotion,
         priority,
         maintenance,
-        SuspensionColumns.toSuspension(maintainedBy));
+        SuspensionColumns.toSuspension(maintainedBy),
+        domainsByRegion.getOrDefault(region, region));
   }
 
   StoredNodeCredentials toCredentials() {

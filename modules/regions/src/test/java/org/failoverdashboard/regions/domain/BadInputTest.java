@@ -44,7 +44,7 @@ class BadInputTest {
           host: db2                   | host: db2, replication_port: 70000 | clusters[0].nodes[1].replication_port | must be between 1 and 65535
           role: standby               | role: primary                  | clusters[0].nodes[1].role   | n1 already has that role
           role: standby               | role: leader                   | clusters[0].nodes[1].role   | must be primary or standby
-          role: standby               | promotion: maybe               | clusters[0].nodes[1].promotion | must be allowed or never
+          role: standby               | promotion: maybe               | clusters[0].nodes[1].promotion | must be allowed, manual or never
           role: standby               | priority: 5000                 | clusters[0].nodes[1].priority | must be between -1000 and 1000
           role: standby               | database: "a?b=c"              | clusters[0].nodes[1].database | must be the name of a database
           name: n2,                   | name: N_2,                     | clusters[0].nodes[1].name   | lower-case letters, digits or dashes

@@ -61,7 +61,8 @@ class SuspensionExpiryTest {
             Promotion.ALLOWED,
             0,
             true,
-            suspension(expiresAt));
+            suspension(expiresAt),
+            "eu-west-1");
     return new Cluster(
         new ClusterId(new UUID(0, 1)),
         "orders",

@@ -62,7 +62,8 @@ class InventoryFileTest {
             Promotion.ALLOWED,
             3,
             true,
-            pause);
+            pause,
+            "eu");
     return new InventorySnapshot(
         List.of(new Region("eu", "Europe", 50.1, 8.7, "west", List.of("a"), 2)),
         List.of(

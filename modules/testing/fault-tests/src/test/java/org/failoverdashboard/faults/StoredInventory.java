@@ -261,7 +261,8 @@ final class StoredInventory extends FixedInventory {
             : new Suspension(
                 new Actor(row.getString(9), row.getString(10)),
                 Sql.instant(row, "maintenance_at"),
-                row.getString(12)));
+                row.getString(12)),
+        row.getString(3));
   }
 
   private static Policy parsePolicy(String json) throws SQLException {

@@ -9,7 +9,6 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /**
  * Decides whether moving a primary would speed up its commits. The advice to operators and the
@@ -57,7 +56,7 @@ public record EvacuationAdvisor(
         cluster.others().stream().filter(it -> isHealthy(cluster, it, region)).toList();
     // With fewer nodes outside the region, commits would still wait for a standby inside it.
     return healthy.size() > cluster.primary().map(CommitSampler::requiredStandbys).orElse(0)
-            && healthy.stream().anyMatch(it -> it.node().promotion() == Promotion.ALLOWED)
+            && healthy.stream().anyMatch(it -> it.node().promotion().mayBecomePrimary())
         ? Verdict.HELPS
         : Verdict.NO_DESTINATION;
   }

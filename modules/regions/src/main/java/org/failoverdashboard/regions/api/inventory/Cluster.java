@@ -4,9 +4,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import org.failoverdashboard.regions.api.policy.OtherDomains;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
@@ -105,22 +106,27 @@ public record Cluster(
 
   /** Returns a copy in which exactly these regions are closed to promotion. */
   public Cluster withClosedRegions(Set<String> regions) {
-    if (nodes.stream().noneMatch(node -> changesPromotion(node, regions))) {
-      return this;
-    }
-    return with(
-        nodes.stream()
-            .map(node ->
-                changesPromotion(node, regions)
-                    ? node.with(
-                        regions.contains(node.region()) ? Promotion.CLOSED : Promotion.ALLOWED)
-                    : node)
-            .toList());
+    Function<Node, Promotion> promotion =
+        node -> node.promotion().inRegion(regions.contains(node.region()));
+    return nodes.stream().allMatch(node -> promotion.apply(node) == node.promotion())
+        ? this
+        : with(nodes.stream().map(node -> node.with(promotion.apply(node))).toList());
   }
 
-  private static boolean changesPromotion(Node node, Set<String> closedRegions) {
-    return node.promotion()
-        == (closedRegions.contains(node.region()) ? Promotion.ALLOWED : Promotion.CLOSED);
+  /** Whether the node replaces the published primary only as the named target of a request. */
+  public boolean needsApproval(Node node) {
+    return needsApproval(node, primary);
+  }
+
+  /** Whether the node replaces that primary only as the named target of a request. */
+  public boolean needsApproval(Node node, @Nullable NodeId replaced) {
+    return node.promotion().isManual()
+        || (node.promotion() != Promotion.NEVER
+            && policy.otherDomains() == OtherDomains.MANUAL
+            && Optional.ofNullable(replaced)
+                .flatMap(this::node)
+                .filter(it -> !it.failureDomain().equals(node.failureDomain()))
+                .isPresent());
   }
 
   /** Nodes in regions that the policy prefers to the primary's, the most preferred first. */
@@ -129,7 +135,7 @@ public record Cluster(
         Optional.ofNullable(primary).flatMap(this::node).map(this::regionRank).orElse(0);
     return nodes.stream()
         .filter(node -> regionRank(node) < primaryRank)
-        .filter(node -> node.promotion() == Promotion.ALLOWED && !node.maintenance())
+        .filter(node -> node.promotion().mayBecomePrimary() && !node.maintenance())
         .sorted(Comparator.comparingInt(this::regionRank))
         .toList();
   }
@@ -182,10 +188,6 @@ public record Cluster(
    * primary.
    */
   public List<String> eligibleStandbys(Node node) {
-    return policy
-        .synchronousGoal()
-        .eligible(
-            node.region(),
-            promotableExcept(node).stream().collect(Collectors.toMap(Node::name, Node::region)));
+    return policy.synchronousGoal().eligible(node, promotableExcept(node));
   }
 }

@@ -1,6 +1,8 @@
 package org.failoverdashboard.regions.api.inventory;
 
+import java.util.Objects;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Placement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param priority the higher value wins among equally suitable standbys
  * @param maintenance whether the node is only monitored and never acted on
  * @param maintainedBy who started the maintenance and why; null if none or not recorded
+ * @param failureDomain that of its region
  */
 public record Node(
     NodeId id,
@@ -24,9 +27,15 @@ public record Node(
     Promotion promotion,
     int priority,
     boolean maintenance,
-    @Nullable Suspension maintainedBy) {
+    @Nullable Suspension maintainedBy,
+    String failureDomain)
+    implements Placement {
+  public Node {
+    // Nodes that an earlier release stored lack the domain.
+    failureDomain = Objects.requireNonNullElse(failureDomain, region);
+  }
 
-  /** Creates a node without maintenance details. */
+  /** Creates a node without maintenance details, whose region is its own failure domain. */
   public Node(
       NodeId id,
       String name,
@@ -36,18 +45,60 @@ public record Node(
       Promotion promotion,
       int priority,
       boolean maintenance) {
-    this(id, name, region, address, replicationAddress, promotion, priority, maintenance, null);
+    this(
+        id,
+        name,
+        region,
+        address,
+        replicationAddress,
+        promotion,
+        priority,
+        maintenance,
+        null,
+        region);
   }
 
   public Node with(Promotion other) {
     return new Node(
-        id, name, region, address, replicationAddress, other, priority, maintenance, maintainedBy);
+        id,
+        name,
+        region,
+        address,
+        replicationAddress,
+        other,
+        priority,
+        maintenance,
+        maintainedBy,
+        failureDomain);
+  }
+
+  public Node inDomain(String other) {
+    return new Node(
+        id,
+        name,
+        region,
+        address,
+        replicationAddress,
+        promotion,
+        priority,
+        maintenance,
+        maintainedBy,
+        other);
   }
 
   /** Returns a copy in or out of maintenance. Existing details are kept while in maintenance. */
   public Node withMaintenance(boolean enabled) {
     Suspension suspension = enabled ? maintainedBy : null;
     return new Node(
-        id, name, region, address, replicationAddress, promotion, priority, enabled, suspension);
+        id,
+        name,
+        region,
+        address,
+        replicationAddress,
+        promotion,
+        priority,
+        enabled,
+        suspension,
+        failureDomain);
   }
 }

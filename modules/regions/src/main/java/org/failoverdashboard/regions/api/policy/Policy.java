@@ -47,6 +47,7 @@ import java.util.List;
  *     none
  * @param evacuateAfter how long the primary's region must be degraded before an automatic
  *     switchover; zero disables it
+ * @param otherDomains whether a standby outside the primary's failure domain needs approval
  */
 public record Policy(
     boolean automaticFailover,
@@ -78,7 +79,8 @@ public record Policy(
     NoStandbyAction onNoStandby,
     boolean preserveLogicalSlots,
     long walRetentionBytes,
-    Duration evacuateAfter) {
+    Duration evacuateAfter,
+    OtherDomains otherDomains) {
 
   /**
    * The defaults with the fastest profile. They also complete stored policies that predate a field.

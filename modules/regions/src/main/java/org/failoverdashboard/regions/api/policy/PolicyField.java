@@ -52,7 +52,8 @@ public enum PolicyField {
   PRESERVE_LOGICAL_SLOTS(false),
   /** Off for stored policies, because it needs disk space. */
   WAL_RETENTION_BYTES(0L, 0, Unit.TEBIBYTE),
-  EVACUATE_AFTER_MS(0L, 0, Unit.DAY_MS);
+  EVACUATE_AFTER_MS(0L, 0, Unit.DAY_MS),
+  OTHER_DOMAINS("automatic");
 
   /** Constants for the defaults and limits. */
   private static final class Unit {
@@ -112,6 +113,7 @@ public enum PolicyField {
       case TimingProfile profile -> profile.word();
       case SynchronousGoal goal -> goal.word();
       case NoStandbyAction action -> action.word();
+      case OtherDomains domains -> domains.word();
       case Object value -> value;
       case null -> throw new IllegalStateException(this + " has no value");
     };
@@ -162,6 +164,9 @@ public enum PolicyField {
     }
     if (type == NoStandbyAction.class && formValue instanceof String text) {
       return NoStandbyAction.of(text);
+    }
+    if (type == OtherDomains.class && formValue instanceof String text) {
+      return OtherDomains.of(text);
     }
     if (type == TimingProfile.class && formValue instanceof String text) {
       return TimingProfile.of(text);

@@ -40,7 +40,8 @@ public record PolicyForm(
     @Nullable String onNoStandby,
     @Nullable Boolean preserveLogicalSlots,
     @Nullable Long walRetentionBytes,
-    @Nullable Long evacuateAfterMs) {
+    @Nullable Long evacuateAfterMs,
+    @Nullable String otherDomains) {
 
   /** Nothing declared. */
   public static final PolicyForm EMPTY = PolicyField.emptyForm();

@@ -3,7 +3,6 @@ package org.failoverdashboard.regions.api.policy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The failure that every acknowledged commit must survive. */
@@ -13,7 +12,9 @@ public enum SynchronousGoal {
   /** Any promotable standby can confirm a commit. */
   NODE,
   /** Only a standby in another region can confirm a commit, if the cluster has one. */
-  REGION;
+  REGION,
+  /** Only a standby in another failure domain can confirm a commit, if the cluster has one. */
+  DOMAIN;
 
   /** Parses the name used in documents. Returns null for an unknown name. */
   public static @Nullable SynchronousGoal of(@Nullable String text) {
@@ -24,15 +25,33 @@ public enum SynchronousGoal {
     return name().toLowerCase(Locale.ROOT);
   }
 
+  /** Whether commits wait for a standby in another region or failure domain. */
+  public boolean isRemote() {
+    return this == REGION || this == DOMAIN;
+  }
+
+  /** Returns the name of the smallest unit whose loss the commits survive, for messages. */
+  public String unit() {
+    return this == DOMAIN ? "failure domain" : word();
+  }
+
+  /** Returns the node, region or failure domain that a confirming standby must not share. */
+  public String unitOf(Placement node) {
+    return switch (this) {
+      case NONE, NODE -> node.name();
+      case REGION -> node.region();
+      case DOMAIN -> node.failureDomain();
+    };
+  }
+
   /**
    * Returns the sorted names of the standbys that meet this goal.
    *
-   * @param regionsByStandby the promotable standbys
+   * @param standbys the promotable standbys
    */
-  public List<String> eligible(String primaryRegion, Map<String, String> regionsByStandby) {
-    List<String> all = regionsByStandby.keySet().stream().sorted().toList();
-    List<String> remote =
-        all.stream().filter(it -> !primaryRegion.equals(regionsByStandby.get(it))).toList();
-    return this == REGION && !remote.isEmpty() ? remote : all;
+  public List<String> eligible(Placement primary, List<? extends Placement> standbys) {
+    List<? extends Placement> remote =
+        standbys.stream().filter(it -> !unitOf(it).equals(unitOf(primary))).toList();
+    return (remote.isEmpty() ? standbys : remote).stream().map(Placement::name).sorted().toList();
   }
 }

@@ -3,7 +3,6 @@ package org.failoverdashboard.regions.api.postgres;
 import java.util.Objects;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -24,7 +23,7 @@ public record SynchronousChoice(
   /**
    * Returns the cluster with the resulting policy. Earlier choices are kept. By default commits
    * block without a standby, except across exactly two regions, where the loss of either would
-   * block them. A user who names the goal {@code region} must choose: see {@link #requireComplete}.
+   * block them. A user who names a remote goal must choose: see {@link #requireComplete}.
    */
   public Cluster applyTo(Cluster cluster) {
     Policy policy = cluster.policy();
@@ -33,7 +32,7 @@ public record SynchronousChoice(
         Objects.requireNonNullElse(
             goal, managesStandbys ? policy.synchronousGoal() : SynchronousGoal.REGION);
     NoStandbyAction fallback =
-        !managesStandbys && effectiveGoal == SynchronousGoal.REGION && regionCount(cluster) == 2
+        !managesStandbys && effectiveGoal.isRemote() && unitCount(cluster, effectiveGoal) == 2
             ? NoStandbyAction.CONTINUE
             : policy.onNoStandby();
     return cluster.with(
@@ -44,31 +43,33 @@ public record SynchronousChoice(
   }
 
   /**
-   * Refuses a request for the goal {@code region} that could leave commits in one region without
-   * the user having chosen that.
+   * Refuses a request for a remote goal that could leave commits in one place without the user
+   * having chosen that.
    */
   public void requireComplete(Cluster cluster) {
-    if (goal != SynchronousGoal.REGION) {
+    if (goal == null || !goal.isRemote()) {
       return;
     }
-    if (regionCount(cluster) == 1) {
+    if (unitCount(cluster, goal) == 1) {
       throw new InventoryConflictException(
           "goal",
-          "The goal region needs a promotable standby in another region. Add one, or use the goal node.");
+          "The goal %s needs a promotable standby in another %s. Add one, or use the goal node."
+              .formatted(goal.word(), goal.unit()));
     }
-    if (regionCount(cluster) == 2
+    if (unitCount(cluster, goal) == 2
         && onNoStandby == null
-        && cluster.policy().synchronousGoal() != SynchronousGoal.REGION) {
+        && cluster.policy().synchronousGoal() != goal) {
       throw new InventoryConflictException(
           "on_no_standby",
-          "The cluster spans only two regions. Choose what commits do while the other region is unreachable: set on_no_standby to block, or to continue in one region.");
+          "The cluster spans only two %1$ss. Choose what commits do while the other %1$s is unreachable: set on_no_standby to block, or to continue in one %1$s."
+              .formatted(goal.unit()));
     }
   }
 
-  private static long regionCount(Cluster cluster) {
+  private static long unitCount(Cluster cluster, SynchronousGoal goal) {
     return cluster.nodes().stream()
         .filter(it -> it.promotion() != Promotion.NEVER || it.id().equals(cluster.primary()))
-        .map(Node::region)
+        .map(goal::unitOf)
         .distinct()
         .count();
   }
