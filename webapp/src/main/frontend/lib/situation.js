@@ -76,6 +76,8 @@ function outage(cluster, item) {
   const problem = { key: "outage", look: diagnosisLook(kind), cause: evidence };
   if (state === "WAITING") return { ...problem, advice: "Wait for the automatic failover, or start it now.", action: { does: "failover", word: "Fail over now" } };
   if (!["ACTION_REQUIRED", "UNCONFIRMED"].includes(state)) return problem;
+  const { proposal } = item.verdict;
+  if (proposal) return { ...problem, advice: approvalAdvice(proposal), action: { does: "failover", word: `Approve failover to ${proposal.target} …` } };
   const action = firstDeed(cluster);
   const advice = {
     failover: "Restore the primary, or review the risk and fail over.",
@@ -84,6 +86,8 @@ function outage(cluster, item) {
   }[action.does];
   return { ...problem, advice, action };
 }
+
+const approvalAdvice = ({ writes_wait: waits }) => `Restore the primary, or review the risk and approve.${waits ? ` Afterward, ${waits}.` : ""}`;
 
 function fromFinding(finding, word) {
   const { check, node, dependent, severity, consequence, remedy, statement } = finding;

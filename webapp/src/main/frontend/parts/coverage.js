@@ -6,11 +6,14 @@ import { badge } from "../lib/icons.js";
 import { table } from "./what-if.js";
 
 const AUTOMATIC = { word: "Automatic", icon: "healthy", tone: "good" };
-const WORDS = { AUTOMATIC: "Automatic promotion", ATTEMPTED: "Attempted, may fail", MANUAL: "Manual" };
+const WORDS = { AUTOMATIC: "Automatic promotion", ATTEMPTED: "Attempted, may fail", MANUAL: "Manual", ON_APPROVAL: "On approval" };
+const CONTINUES = { word: "Writes continue", icon: "healthy", tone: "good" };
+const BLOCKED = { word: "Writes blocked", icon: "rejecting", tone: "warning" };
 const UNVERIFIED = { word: "Not verified", icon: "unknown", tone: "unknown" };
 
 function look({ promotion, automatic, verified }) {
   if (!verified) return UNVERIFIED;
+  if (!promotion) return automatic ? CONTINUES : BLOCKED;
   return automatic ? AUTOMATIC : { word: WORDS[promotion], icon: "warning", tone: "warning" };
 }
 
@@ -20,7 +23,7 @@ const cell = (label, ...content) => h("td", { "data-label": label, "data-wide": 
 const row = (item) =>
   h(
     "tr",
-    { "data-key": item.scope, "data-scope": item.scope },
+    { "data-key": item.failure, "data-scope": item.scope },
     h("th", { scope: "row" }, item.failure),
     cell("Recovery", h("span", null, badge(look(item)), ` ${item.recovery}`)),
     cell("Can be lost", item.data_loss),

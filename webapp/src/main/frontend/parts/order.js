@@ -90,7 +90,20 @@ export class Order {
     const target = this.#dialog.querySelector("[name=target]:enabled");
     if (target && [...target.options].some(({ value }) => value === node)) target.value = node;
     target?.focus();
-    if (!this.#placing.pending) this.#watch();
+    if (this.#placing.pending) return;
+    this.#watch();
+    if (this.#kind === "failover" && node === "") this.#propose(this.#placing);
+  }
+
+  /** Fills in the failover that awaits approval, unless the user has made a choice meanwhile. */
+  async #propose(placing) {
+    const item = await ask(`/clusters/${encodeURIComponent(this.#cluster().name)}/readiness`).catch(() => null);
+    const proposal = item?.verdict.proposal;
+    const target = this.#dialog.querySelector("[name=target]:enabled");
+    if (!proposal || placing !== this.#placing || target?.value !== "" || this.#lifted.size > 0) return;
+    target.value = proposal.target;
+    this.#lifted = new Map(proposal.risks.map((risk) => [risk.lift, risk]));
+    this.#watch();
   }
 
   #begin() {

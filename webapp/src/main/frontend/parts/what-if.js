@@ -22,7 +22,10 @@ const OUTCOME = {
 };
 
 const MANAGED = { word: "Left to its manager", icon: "unknown", tone: "idle" };
-const ATTEMPTED = { word: "Attempted, may fail", icon: "warning", tone: "warning" };
+const PROMOTIONS = {
+  ATTEMPTED: { word: "Attempted, may fail", icon: "warning", tone: "warning" },
+  ON_APPROVAL: { word: "On approval", icon: "warning", tone: "warning" },
+};
 
 /** A refusal that expires is shown as a delay. */
 export const outcomeLook = ({ outcome }, actsIn) => {
@@ -160,7 +163,7 @@ const row = ({ cluster, loses_primary: primary, decision, promotion, acts_in_ms:
     { "data-key": cluster, "data-cluster": cluster, "data-outcome": decision.outcome },
     h("th", { scope: "row" }, h("a", { href: clusterPath(cluster) }, cluster)),
     h("td", { "data-label": "Loses" }, primary ? "its primary" : "a standby"),
-    h("td", { "data-label": "Outcome", "data-wide": true, title: waits ?? decision.reason }, badge(promotion === "ATTEMPTED" ? ATTEMPTED : blocker && !stuck ? MANAGED : outcomeLook(decision, actsIn)), waits && [" ", badge({ word: "Writes blocked", icon: "rejecting", tone: "warning" })]),
+    h("td", { "data-label": "Outcome", "data-wide": true, title: waits ?? decision.reason }, badge(PROMOTIONS[promotion] ?? (blocker && !stuck ? MANAGED : outcomeLook(decision, actsIn))), waits && [" ", badge({ word: "Writes blocked", icon: "rejecting", tone: "warning" })]),
     h("td", { "data-label": "Promoted", "data-wide": true }, decision.would_promote ?? "none"),
     h("td", { "data-label": "Data at risk", title: decision.loss ?? "" }, lost(decision.bytes_at_risk, decision.loss_excluded)),
     h("td", { "data-label": "Blocked by", "data-wide": true, class: "wraps" }, blocker ?? "nothing", blocker && primary && decision.vetoes.map(({ guard }) => [" ", h("code", { class: "quiet" }, guard)])),

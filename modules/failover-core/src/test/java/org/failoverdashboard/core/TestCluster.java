@@ -310,6 +310,10 @@ public final class TestCluster {
     return updateNode(name, n -> n.with(Promotion.NEVER));
   }
 
+  public TestCluster manual(String name) {
+    return updateNode(name, n -> n.with(Promotion.MANUAL));
+  }
+
   public TestCluster region(String name, String code) {
     return updateNode(
         name, n -> copyNode(n, code, n.priority(), n.maintenance(), n.maintainedBy()));
@@ -385,6 +389,7 @@ public final class TestCluster {
             c.massFailure(),
             c.request(),
             unfencedNodes,
+            null,
             null,
             null));
   }
@@ -821,6 +826,16 @@ public final class TestCluster {
   public TestCluster withHookStatus(HookStatus status) {
     return withContext(c ->
         new DecisionContext(
-            true, true, false, c.sinceStart(), null, null, c.request(), List.of(), null, status));
+            true,
+            true,
+            false,
+            c.sinceStart(),
+            null,
+            null,
+            c.request(),
+            List.of(),
+            null,
+            status,
+            null));
   }
 }

@@ -12,6 +12,7 @@ import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.web.https.ServedCertificate;
 import org.failoverdashboard.web.operations.ReadinessResource.ReadinessItem;
 import org.jspecify.annotations.Nullable;
@@ -261,11 +262,17 @@ final class ChecklistRules {
             readiness.unverified().stream().map(Finding::consequence),
             readiness.coverage().stream()
                 .filter(it -> !it.automatic() || !it.verified())
+                .filter(it -> it.promotion() != PromotionMode.ON_APPROVAL)
                 .map(it -> it.failure() + ": " + it.recovery() + "."))
         .flatMap(Function.identity())
         .findFirst()
         .map(problem -> new Result(problem, fix))
-        .orElse(done("A crash, a lost host and a lost region would fail over."));
+        .orElse(
+            done(
+                readiness.coverage().stream()
+                        .anyMatch(it -> it.promotion() == PromotionMode.ON_APPROVAL)
+                    ? "A crash and a lost host would fail over, and a lost site on approval."
+                    : "A crash, a lost host and a lost region would fail over."));
   }
 
   private static Result clients(ClusterFacts facts) {

@@ -32,6 +32,8 @@ final class CoverageEvidence {
                       .filter(it -> it.region().equals(incident.region()))
                       .count()
                   == 1;
+      // An incident does not record whether the rest of its failure domain was lost.
+      case DOMAIN -> false;
     };
   }
 }

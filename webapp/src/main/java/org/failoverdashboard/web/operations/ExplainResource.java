@@ -21,6 +21,7 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.core.api.PromotionForecast;
 import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
+import org.failoverdashboard.core.api.Site;
 import org.failoverdashboard.core.domain.CandidateSelector;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.api.InstanceRegistry;
@@ -130,9 +131,9 @@ public class ExplainResource {
             .sorted(Comparator.comparing(ExplanationItem::cluster))
             .toList(),
         RegionComponents.of(
-            code,
+            Site.ofRegion(code),
             instanceRegistry.all(),
-            predictionService.losesControlDatabase(code),
+            predictionService.losesControlDatabase(Site.ofRegion(code)),
             redisRegion));
   }
 
@@ -200,7 +201,7 @@ public class ExplainResource {
         prediction.writesWait(),
         obstacle(prediction),
         RegionLoss.isStuck(prediction),
-        OutageEstimate.of(cluster, forecast.mode() != PromotionMode.MANUAL, similarIncidents)
+        OutageEstimate.of(cluster, forecast.mode().startsByItself(), similarIncidents)
             .plusReplayOf(prediction.replayBacklogs()));
   }
 }

@@ -13,6 +13,7 @@ import org.failoverdashboard.core.api.PromotionForecast;
 import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.api.FailureScope;
+import org.failoverdashboard.failover.api.PredictionService.ScopedPrediction;
 import org.failoverdashboard.failover.api.RegionComponents;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.moves.OutageEstimate;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * What one kind of failure would mean for a cluster now.
  *
  * @param failure the failure, for display
- * @param promotion whether a failover would start
+ * @param promotion whether a failover would start; null if the primary survives
  * @param automatic whether writes would resume without an operator
  * @param verified false if that depends on the unknown region of an instance
  * @param recovery what would happen, or what prevents it
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public record FailureCoverage(
     FailureScope scope,
     String failure,
-    PromotionMode promotion,
+    @Nullable PromotionMode promotion,
     boolean automatic,
     boolean verified,
     String recovery,
@@ -45,23 +46,27 @@ public record FailureCoverage(
     @Nullable Instant lastProvedAt) {
 
   /**
-   * @param components what runs in the primary's region
+   * @param components what runs at the failing site
    * @param incidents the cluster's incidents, newest first
    */
   static FailureCoverage assess(
-      FailureScope scope,
-      FailoverPrediction prediction,
-      RegionComponents components,
-      List<Incident> incidents) {
+      ScopedPrediction scoped, RegionComponents components, List<Incident> incidents) {
+    FailureScope scope = scoped.scope();
+    FailoverPrediction prediction = scoped.prediction();
+    if (!prediction.losesPrimary()) {
+      return withSurvivingPrimary(scoped, components);
+    }
     Cluster cluster = prediction.cluster();
     PromotionForecast forecast = prediction.forecast();
+    boolean losesSite = scope == FailureScope.REGION || scope == FailureScope.DOMAIN;
     Optional<String> lostComponent =
-        findLostComponent(components).filter(_ -> scope == FailureScope.REGION);
+        findLostComponent(components, scope)
+            .filter(_ -> losesSite && forecast.mode() != PromotionMode.ON_APPROVAL);
     PromotionMode promotion = lostComponent.isPresent() ? PromotionMode.MANUAL : forecast.mode();
-    boolean manual = promotion == PromotionMode.MANUAL;
-    String problem = manual ? "" : describeProblem(prediction);
+    boolean manual = !promotion.startsByItself();
+    String problem = promotion == PromotionMode.MANUAL ? "" : describeProblem(prediction);
     boolean automatic = !manual && problem.isEmpty();
-    boolean verified = scope != FailureScope.REGION || components.instancesElsewhere() > 0;
+    boolean verified = !losesSite || components.instancesElsewhere() > 0;
     List<Incident> evidenceIncidents =
         incidents.stream()
             .filter(it -> verified && CoverageEvidence.proves(it, scope, cluster))
@@ -78,11 +83,7 @@ public record FailureCoverage(
             : "may last until the cause is fixed";
     return new FailureCoverage(
         scope,
-        switch (scope) {
-          case PROCESS -> "PostgreSQL crashes";
-          case HOST -> "The host is lost";
-          case REGION -> "The region is lost";
-        },
+        describeFailure(scoped),
         promotion,
         automatic,
         verified || manual,
@@ -93,13 +94,43 @@ public record FailureCoverage(
         evidenceIncidents.isEmpty() ? null : evidenceIncidents.getFirst().startedAt());
   }
 
-  private static Optional<String> findLostComponent(RegionComponents components) {
+  private static String describeFailure(ScopedPrediction scoped) {
+    return switch (scoped.scope()) {
+      case PROCESS -> "PostgreSQL crashes";
+      case HOST -> "The host is lost";
+      case REGION -> "The region is lost";
+      case DOMAIN -> "The " + scoped.site().label() + " is lost";
+    };
+  }
+
+  private static FailureCoverage withSurvivingPrimary(
+      ScopedPrediction scoped, RegionComponents components) {
+    String writesWait = scoped.prediction().writesWait();
+    return new FailureCoverage(
+        scoped.scope(),
+        describeFailure(scoped),
+        null,
+        writesWait == null,
+        true,
+        Objects.requireNonNullElse(writesWait, "the primary continues")
+            + findLostComponent(components, scoped.scope())
+                .map(it -> "; no failover could start, because " + it)
+                .orElse(""),
+        "nothing",
+        writesWait == null ? "none" : "until a standby returns or an operator acts",
+        null,
+        null);
+  }
+
+  private static Optional<String> findLostComponent(
+      RegionComponents components, FailureScope scope) {
+    String place = scope == FailureScope.DOMAIN ? "that failure domain" : "that region";
     if (!components.instances().isEmpty()
         && components.instancesElsewhere() + components.instancesUnplaced() == 0) {
-      return Optional.of("every Failover Dashboard instance runs in that region");
+      return Optional.of("every Failover Dashboard instance runs in " + place);
     }
     return components.controlDatabase()
-        ? Optional.of("the control database would be unavailable without that region")
+        ? Optional.of("the control database would be unavailable without " + place)
         : Optional.empty();
   }
 

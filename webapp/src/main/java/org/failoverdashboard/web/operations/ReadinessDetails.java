@@ -14,11 +14,11 @@ import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.PredictionService.ScopedAssessment;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionComponents;
+import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.web.operations.ReadinessResource.ReadinessItem;
 
 /** Assembles the readiness of one cluster, with its prediction for each kind of failure. */
@@ -51,7 +51,7 @@ public class ReadinessDetails {
         cluster,
         assessment,
         prediction == null ? null : ExplainResource.toItem(prediction, incidents),
-        prediction == null ? List.of() : coverage(cluster, scoped, incidents),
+        prediction == null ? List.of() : coverage(scoped, incidents),
         incidents,
         walRemoval,
         readinessService.settings(cluster.id()).orElse(null));
@@ -75,18 +75,18 @@ public class ReadinessDetails {
         .orElse(assessment);
   }
 
-  private List<FailureCoverage> coverage(
-      Cluster cluster, ScopedAssessment scoped, List<Incident> incidents) {
-    String primaryRegion =
-        Optional.ofNullable(cluster.primary()).flatMap(cluster::node).map(Node::region).orElse("");
-    RegionComponents components =
-        RegionComponents.of(
-            primaryRegion,
-            instances.all(),
-            predictionService.losesControlDatabase(primaryRegion),
-            Optional.empty());
-    return scoped.predictions().entrySet().stream()
-        .map(it -> FailureCoverage.assess(it.getKey(), it.getValue(), components, incidents))
+  private List<FailureCoverage> coverage(ScopedAssessment scoped, List<Incident> incidents) {
+    List<RunningInstance> running = instances.all();
+    return scoped.predictions().stream()
+        .map(it ->
+            FailureCoverage.assess(
+                it,
+                RegionComponents.of(
+                    it.site(),
+                    running,
+                    predictionService.losesControlDatabase(it.site()),
+                    Optional.empty()),
+                incidents))
         .toList();
   }
 }

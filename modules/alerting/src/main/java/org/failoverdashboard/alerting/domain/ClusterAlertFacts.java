@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param fencingOnTime whether a returned primary that cannot commit is about to be fenced
  * @param incidentsById the incidents of any age that an alert can refer to
  * @param promotable false if the cluster has no writes and no standby that a failover would accept
+ * @param proposal the failover that awaits approval; null if there is none
  */
 public record ClusterAlertFacts(
     ClusterView view,
@@ -45,7 +47,8 @@ public record ClusterAlertFacts(
     boolean fencingOnTime,
     List<TrackedDependent> dependents,
     Map<UUID, Incident> incidentsById,
-    boolean promotable) {
+    boolean promotable,
+    @Nullable ProposedFailover proposal) {
 
   public ClusterAlertFacts {
     incidents = List.copyOf(incidents);

@@ -18,10 +18,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.alerting.domain.AlertRule.Trait;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -74,6 +76,15 @@ public final class IncidentAlerts {
                   "Clients cannot write. Check the reason on the cluster page. Restore the primary.")
               .advises(
                   FAIL_OVER, "If you cannot, force a failover and accept the possible data loss.")
+              .recovers(ClusterRecovery::workingPrimary)
+              .traits(Trait.URGENT, Trait.PART_OF_INCIDENT)
+              .rank(6),
+          critical(ProposedFailover.RULE, FAILOVER_GRACE_PERIOD)
+              .inClusters(IncidentAlerts::matchProposal)
+              .texts(
+                  "a primary has failed, and only a standby that needs approval can replace it",
+                  "a standby is promoted or the primary returns",
+                  "Clients cannot write. Restore the primary, or approve the failover on the cluster page or with the command in the alert.")
               .recovers(ClusterRecovery::workingPrimary)
               .traits(Trait.URGENT, Trait.PART_OF_INCIDENT)
               .rank(6),
@@ -133,7 +144,29 @@ public final class IncidentAlerts {
             "Failover is blocked (%s): %s"
                 .formatted(nextAction(it), it.phases().getLast().reason());
     return matchFailover(cluster, IncidentAlerts::isBlocked, summary)
-        .filter(_ -> !cluster.isMonitorOnly() && !hasTwoPrimaries(cluster));
+        .filter(_ ->
+            !cluster.isMonitorOnly() && !hasTwoPrimaries(cluster) && cluster.proposal() == null);
+  }
+
+  private static Optional<AlertMatch> matchProposal(ClusterAlertFacts cluster) {
+    ProposedFailover proposal = cluster.proposal();
+    return proposal == null
+        ? Optional.empty()
+        : matchFailover(cluster, IncidentAlerts::isOpen, _ -> proposal.describe())
+            .map(it -> it.advising(approvalAdvice(cluster.view().name(), proposal)));
+  }
+
+  /** The command comes last, so that no punctuation is copied with it. */
+  private static String approvalAdvice(String cluster, ProposedFailover proposal) {
+    return "Clients cannot write. Restore the primary, or approve the failover. "
+        + proposal.risks().stream().map(it -> it.risk() + " ").collect(Collectors.joining())
+        + (proposal.writesWait() == null
+            ? ""
+            : "Afterward, "
+                + proposal.writesWait()
+                + ", until you restore one or run failover commit-alone. ")
+        + "Approve on the cluster page, or run: "
+        + proposal.command(cluster);
   }
 
   private static Optional<AlertMatch> matchNotReplaced(ClusterAlertFacts cluster) {

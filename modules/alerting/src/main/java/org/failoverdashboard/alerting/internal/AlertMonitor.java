@@ -174,7 +174,8 @@ public class AlertMonitor {
                     isFencingOnTime(view),
                     dependents.of(view.id()).entries(),
                     incidentsById,
-                    isPromotable(view)))
+                    isPromotable(view),
+                    predictions.proposal(view.id()).orElse(null)))
             .toList(),
         instances,
         circuitBreaker.state().massFailure(),

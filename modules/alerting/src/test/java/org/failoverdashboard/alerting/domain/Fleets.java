@@ -91,13 +91,13 @@ public final class Fleets {
   /** Of a healthy cluster. */
   static ClusterAlertFacts clusterFacts(ClusterView view, @Nullable Readiness readiness) {
     return new ClusterAlertFacts(
-        view, readiness, List.of(), null, null, List.of(), false, List.of(), Map.of(), true);
+        view, readiness, List.of(), null, null, List.of(), false, List.of(), Map.of(), true, null);
   }
 
   public static ClusterAlertFacts withLatency(
       ClusterView view, @Nullable LatencyBaseline usual, @Nullable Duration commit) {
     return new ClusterAlertFacts(
-        view, null, List.of(), usual, commit, List.of(), false, List.of(), Map.of(), true);
+        view, null, List.of(), usual, commit, List.of(), false, List.of(), Map.of(), true, null);
   }
 
   public static ClusterView view(String name) {

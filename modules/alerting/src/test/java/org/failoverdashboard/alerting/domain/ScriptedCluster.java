@@ -149,7 +149,8 @@ final class ScriptedCluster {
         false,
         List.of(),
         incidents.stream().collect(Collectors.toMap(Incident::id, it -> it, (latest, _) -> latest)),
-        true);
+        true,
+        null);
   }
 
   private NodeView node(int number) {

@@ -20,6 +20,7 @@ import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.CircuitBreakerState;
 import org.failoverdashboard.failover.api.DependentService;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
+import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
@@ -53,6 +54,7 @@ class AlertMonitorTest {
     monitor.live = stub(LiveClusterViews.class, () -> List.of(orders));
     monitor.monitoring = stub(MonitoringService.class, Optional::empty);
     monitor.readiness = stub(ReadinessService.class, Optional::empty);
+    monitor.predictions = stub(PredictionService.class, Optional::empty);
     monitor.incidentService = stub(IncidentService.class, List::of);
     monitor.chartService =
         stub(

@@ -91,6 +91,9 @@ final class ReadinessCommand extends ViewCommand {
     if (!item.path("verified").asBoolean()) {
       return "not verified";
     }
+    if (!item.hasNonNull("promotion")) {
+      return "not needed";
+    }
     return text(item, "promotion").equals("ATTEMPTED")
         ? "attempted, may fail"
         : label(item, "promotion");

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param voters how many instances can still vote after others were lost with the primary's region;
  *     null if all are expected to vote
  * @param hooks null if no fence command or hook is configured
+ * @param sinceFailedCatchUp the time since a candidate last failed to fetch WAL from a standby that
+ *     needs approval; null if none has
  */
 public record DecisionContext(
     boolean leading,
@@ -31,7 +33,8 @@ public record DecisionContext(
     @JsonProperty("order") @Nullable ManualFailoverRequest request,
     List<Unfenced> unfenced,
     @JsonProperty("electors") @Nullable Integer voters,
-    @Nullable HookStatus hooks) {
+    @Nullable HookStatus hooks,
+    @Nullable Duration sinceFailedCatchUp) {
   public DecisionContext {
     unfenced = List.copyOf(unfenced);
   }
@@ -54,6 +57,7 @@ public record DecisionContext(
         massFailure,
         request,
         List.of(),
+        null,
         null,
         null);
   }
@@ -84,7 +88,8 @@ public record DecisionContext(
         request,
         unfenced,
         voters,
-        hooks);
+        hooks,
+        sinceFailedCatchUp == null ? null : sinceFailedCatchUp.plus(time));
   }
 
   /** Returns a copy in which this instance is the leader, for dry runs. */
@@ -95,6 +100,11 @@ public record DecisionContext(
   /** Returns a copy in which the control database is unavailable. */
   public DecisionContext ifControlDatabaseLost() {
     return copyWith(leading, false, failoverRunning, massFailure, request, voters);
+  }
+
+  /** Returns a copy in which the control database is available. */
+  public DecisionContext ifControlDatabaseUp() {
+    return copyWith(leading, true, failoverRunning, massFailure, request, voters);
   }
 
   DecisionContext withVoters(int count) {
@@ -128,7 +138,8 @@ public record DecisionContext(
         request,
         unfenced,
         voters,
-        hooks);
+        hooks,
+        sinceFailedCatchUp);
   }
 
   /**

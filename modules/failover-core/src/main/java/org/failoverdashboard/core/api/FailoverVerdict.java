@@ -9,8 +9,13 @@ import org.jspecify.annotations.Nullable;
  * @param reason the cause of the state, for display
  * @param actsInMs for {@code WAITING}, the time until the failover; for {@code READY}, the delay
  *     that would apply to a crash now; otherwise null
+ * @param proposal for {@code ACTION_REQUIRED}, the failover that awaits approval; otherwise null
  */
-public record FailoverVerdict(FailoverState state, String reason, @Nullable Long actsInMs) {
+public record FailoverVerdict(
+    FailoverState state,
+    String reason,
+    @Nullable Long actsInMs,
+    @Nullable ProposedFailover proposal) {
   /** The possible verdicts. */
   public enum FailoverState {
     /** Too little is known yet. */
@@ -29,6 +34,10 @@ public record FailoverVerdict(FailoverState state, String reason, @Nullable Long
     IN_PROGRESS,
     /** The cluster has a problem that will not be resolved automatically. */
     ACTION_REQUIRED
+  }
+
+  public FailoverVerdict(FailoverState state, String reason, @Nullable Long actsInMs) {
+    this(state, reason, actsInMs, null);
   }
 
   public FailoverVerdict(FailoverState state, String reason) {

@@ -20,32 +20,32 @@ public record InstallationLayout(
     @Nullable GroupStatus group) {
   public static final InstallationLayout UNKNOWN = new InstallationLayout(Map.of(), null, null);
 
-  /** Returns whether the control database could not commit without the region. */
-  public boolean losesControlDatabase(String region) {
+  /** Returns whether the control database could not commit without the site. */
+  public boolean losesControlDatabase(Site site) {
     if (group == null) {
-      return region.equals(controlRegion);
+      return site.contains(controlRegion);
     }
     List<GroupMemberStatus> lost =
-        group.members().stream().filter(it -> it.region().equals(region)).toList();
+        group.members().stream().filter(it -> site.contains(it.region())).toList();
     return !group.available()
         || lost.size() > 1
         || !lost.stream().allMatch(GroupMemberStatus::dispensable);
   }
 
   /**
-   * Returns the snapshot after the loss of a region's instances and group members.
+   * Returns the snapshot after the loss of a site's instances and group members.
    *
    * @param snapshot with one vote for each running instance
    */
-  public DecisionSnapshot withoutRegion(DecisionSnapshot snapshot, String region) {
+  public DecisionSnapshot without(DecisionSnapshot snapshot, Site site) {
     List<InstanceVote> votes =
         snapshot.votes().stream()
-            .filter(it -> !region.equals(instanceRegions.get(it.instance())))
+            .filter(it -> !site.contains(instanceRegions.get(it.instance())))
             .toList();
     DecisionContext context = snapshot.circumstances();
-    if (instanceRegions.containsValue(region)
-        && snapshot.primary().filter(it -> it.node().region().equals(region)).isPresent()) {
-      // A real failover does not wait for instances that were lost with the primary's region.
+    if (site.holdsPrimaryOf(snapshot.cluster())
+        && site.regionsWithNodes().stream().anyMatch(instanceRegions::containsValue)) {
+      // A real failover does not wait for instances that were lost with the primary's site.
       context = context.withVoters(Math.max(1, votes.size()));
     }
     DecisionSnapshot remaining =
@@ -57,6 +57,6 @@ public record InstallationLayout(
             snapshot.nowNanos(),
             snapshot.drawbacks(),
             snapshot.caughtUp());
-    return losesControlDatabase(region) ? remaining.ifControlDatabaseLost() : remaining;
+    return losesControlDatabase(site) ? remaining.ifControlDatabaseLost() : remaining;
   }
 }

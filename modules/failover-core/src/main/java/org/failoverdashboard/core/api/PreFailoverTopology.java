@@ -69,6 +69,11 @@ public record PreFailoverTopology(
     return cluster.nodes().stream().filter(node -> !node.id().equals(oldPrimary)).toList();
   }
 
+  /** The cluster's published primary can already be the candidate, so the former one counts. */
+  public boolean needsApproval(Node standby) {
+    return cluster.needsApproval(standby, oldPrimary);
+  }
+
   /** Returns a copy with the given nodes in maintenance, so that no step changes them. */
   public PreFailoverTopology withMaintenance(Set<NodeId> nodes) {
     return withCluster(cluster.withNodesInMaintenance(nodes));

@@ -23,6 +23,13 @@ public record PromotionCandidate(
     @Nullable String heldUpBy,
     @Nullable Drawback drawback,
     boolean inPrimaryRegion) {
+  /** The blocker of a standby that would be eligible as the named target of a request. */
+  public static final String NEEDS_APPROVAL = "is promoted only on approval: name it as the target";
+
+  public boolean awaitsApproval() {
+    return NEEDS_APPROVAL.equals(blockedBy);
+  }
+
   /** Returns 0 without a drawback, and a higher number for a more harmful one. */
   public int harmRank() {
     return drawback == null ? 0 : drawback.harm().ordinal() + 1;

@@ -18,7 +18,13 @@ public record PromotionForecast(
     /** A failover starts automatically, but a readiness finding may make it fail or be refused. */
     ATTEMPTED,
     /** The rules start no failover. */
-    MANUAL
+    MANUAL,
+    /** No failover starts until a user approves the candidate. */
+    ON_APPROVAL;
+
+    public boolean startsByItself() {
+      return this == AUTOMATIC || this == ATTEMPTED;
+    }
   }
 
   /** Says what happens to the candidate, or why no failover starts. */
@@ -31,6 +37,13 @@ public record PromotionForecast(
               + (caveat == null ? "" : ", but clients may be unable to write");
       case ATTEMPTED -> "a failover to " + candidate + " starts automatically, but may fail";
       case MANUAL -> decision.reason();
+      case ON_APPROVAL ->
+          candidate
+              + " is promoted on approval"
+              + (decision.vetoes().stream()
+                      .anyMatch(it -> it.guard().equals("control-database-down"))
+                  ? ", with failover emergency-failover, because the control database would be lost too"
+                  : "");
     };
   }
 }

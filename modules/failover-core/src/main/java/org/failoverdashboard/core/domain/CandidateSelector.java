@@ -14,6 +14,7 @@ import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -66,13 +67,19 @@ public final class CandidateSelector {
     PromotionCandidate bestCandidate =
         candidates.stream().filter(PromotionCandidate::eligible).findFirst().orElse(null);
     if (bestCandidate == null) {
-      return new Choice.Refuse("no-candidate", whyNone(candidates), candidates);
+      return new Choice.Refuse(
+          candidates.stream().anyMatch(PromotionCandidate::awaitsApproval)
+              ? ProposedFailover.RULE
+              : "no-candidate",
+          whyNone(candidates),
+          candidates);
     }
     DataLoss loss = DataLossEstimator.of(preFailoverTopology, positions, bestCandidate);
     return TimelineDivergence.competing(preFailoverTopology, positions)
         .or(() ->
             DataLossEstimator.refused(
-                loss, preFailoverTopology, preFailoverTopology.cluster().policy()))
+                    loss, preFailoverTopology, preFailoverTopology.cluster().policy())
+                .map(it -> CatchUpRules.explain(it, preFailoverTopology, positions, bestCandidate)))
         .<Choice>map(refusal -> new Choice.Refuse(refusal.rule(), refusal.reason(), candidates))
         .orElseGet(() -> new Choice.Promote(bestCandidate.node(), loss));
   }
@@ -122,6 +129,25 @@ public final class CandidateSelector {
     if (standbyPosition == null) {
       return "is not available as a standby of this cluster";
     }
+    String walProblem = walProblem(preFailoverTopology, standbyPosition);
+    if (walProblem != null) {
+      return walProblem;
+    }
+    NodeId target = requestedTarget(preFailoverTopology);
+    if (target != null && !target.equals(node.id())) {
+      return "is not the requested target";
+    }
+    if (hasUnacceptedCollations(preFailoverTopology, node)) {
+      return COLLATION_BLOCKER;
+    }
+    return target == null && preFailoverTopology.needsApproval(node)
+        ? PromotionCandidate.NEEDS_APPROVAL
+        : null;
+  }
+
+  /** Returns why the standby's WAL cannot be built upon; null if it can. */
+  static @Nullable String walProblem(
+      PreFailoverTopology preFailoverTopology, StandbyPosition standbyPosition) {
     if (!standbyPosition.history().counts()
         && !TimelineDivergence.hasRequestedTarget(preFailoverTopology)) {
       return unprovenHistoryReason(standbyPosition);
@@ -138,10 +164,7 @@ public final class CandidateSelector {
       return "is on timeline %d, the primary was on %d"
           .formatted(standbyPosition.timeline(), preFailoverTopology.timeline());
     }
-    if (!matchesRequestedTarget(preFailoverTopology, node)) {
-      return "is not the requested target";
-    }
-    return hasUnacceptedCollations(preFailoverTopology, node) ? COLLATION_BLOCKER : null;
+    return null;
   }
 
   private static boolean hasUnacceptedCollations(PreFailoverTopology topology, Node node) {
@@ -156,9 +179,8 @@ public final class CandidateSelector {
    * requested target.
    */
   private static boolean isRegionAllowed(PreFailoverTopology preFailoverTopology, Node node) {
-    ManualFailoverRequest failoverRequest = preFailoverTopology.request();
-    boolean isTarget = failoverRequest != null && node.id().equals(failoverRequest.target());
-    return isTarget || isInPrimaryRegion(preFailoverTopology, node);
+    return node.id().equals(requestedTarget(preFailoverTopology))
+        || isInPrimaryRegion(preFailoverTopology, node);
   }
 
   private static boolean isInPrimaryRegion(PreFailoverTopology preFailoverTopology, Node node) {
@@ -200,12 +222,9 @@ public final class CandidateSelector {
     };
   }
 
-  private static boolean matchesRequestedTarget(
-      PreFailoverTopology preFailoverTopology, Node node) {
+  private static @Nullable NodeId requestedTarget(PreFailoverTopology preFailoverTopology) {
     ManualFailoverRequest failoverRequest = preFailoverTopology.request();
-    return failoverRequest == null
-        || failoverRequest.target() == null
-        || failoverRequest.target().equals(node.id());
+    return failoverRequest == null ? null : failoverRequest.target();
   }
 
   private static Comparator<PromotionCandidate> candidateRanking(Policy policy) {

@@ -5,6 +5,7 @@ import static java.util.Comparator.naturalOrder;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.Lsn;
@@ -18,6 +19,7 @@ import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
@@ -94,7 +96,12 @@ public record DecisionFacts(
     if (preFailoverTopology == null) {
       return new DecisionFacts(snapshot, null, List.of(), null, guards, writableNodes);
     }
-    List<StandbyPosition> positions = standbyPositions(snapshot);
+    List<StandbyPosition> observed =
+        CaughtUpStandbys.level(standbyPositions(snapshot), snapshot.caughtUp());
+    List<StandbyPosition> positions =
+        CatchUpRules.isDue(snapshot.circumstances())
+            ? CatchUpRules.assumeCaughtUp(preFailoverTopology, observed, Set.of())
+            : observed;
     List<PromotionCandidate> candidates = CandidateSelector.of(preFailoverTopology, positions);
     DataLoss loss =
         candidates.stream()
@@ -102,12 +109,8 @@ public record DecisionFacts(
             .findFirst()
             .map(best -> DataLossEstimator.of(preFailoverTopology, positions, best))
             .orElse(null);
-    List<PromotionCandidate> ranked =
-        snapshot.caughtUp().size() < 2
-            ? candidates
-            : CandidateSelector.of(
-                preFailoverTopology, CaughtUpStandbys.level(positions, snapshot.caughtUp()));
-    return new DecisionFacts(snapshot, preFailoverTopology, ranked, loss, guards, writableNodes);
+    return new DecisionFacts(
+        snapshot, preFailoverTopology, candidates, loss, guards, writableNodes);
   }
 
   /**
@@ -349,6 +352,23 @@ public record DecisionFacts(
             loss,
             context().hookStatus().canFence() ? topology.withMayLive(false) : topology,
             policy());
+  }
+
+  /** Returns the refusal of a failover that only a user's choice of the target would allow. */
+  Optional<FailoverRefusal> approvalRefusal() {
+    PromotionCandidate best =
+        candidates.stream().filter(PromotionCandidate::eligible).findFirst().orElse(null);
+    if (best == null) {
+      return candidates.stream().anyMatch(PromotionCandidate::awaitsApproval)
+          ? Optional.of(
+              new FailoverRefusal(ProposedFailover.RULE, CandidateSelector.whyNone(candidates)))
+          : Optional.empty();
+    }
+    return lossRefusal()
+        .map(it ->
+            CatchUpRules.explain(
+                it, Objects.requireNonNull(topology), standbyPositions(snapshot), best))
+        .filter(it -> it.rule().equals(ProposedFailover.RULE));
   }
 
   /** Returns the nodes other than the published primary that accept writes. */

@@ -20,6 +20,7 @@ import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.OperationBlocker;
 import org.failoverdashboard.core.api.OperationBlocker.SuggestedAction;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.jspecify.annotations.Nullable;
 
@@ -172,7 +173,9 @@ public final class OperationBlockers {
   /** Offers the excluded standby if no other is left, or if the others may lack data. */
   private static Optional<OperationBlocker> collationBlocker(Decision decision) {
     return decision.candidates().stream()
-        .filter(_ -> Set.of("no-candidate", DataLossEstimator.LOSS_RULE).contains(decision.rule()))
+        .filter(_ ->
+            Set.of("no-candidate", ProposedFailover.RULE, DataLossEstimator.LOSS_RULE)
+                .contains(decision.rule()))
         .filter(it -> CandidateSelector.COLLATION_BLOCKER.equals(it.blockedBy()))
         .findFirst()
         .map(it ->

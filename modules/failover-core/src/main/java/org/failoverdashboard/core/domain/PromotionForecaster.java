@@ -49,7 +49,11 @@ public final class PromotionForecaster {
       last = ReadinessRules.decide(unconfirmed(due), () -> readiness);
     }
     if (last.outcome() != DecisionOutcome.FAIL_OVER) {
-      return new PromotionForecast(last, PromotionMode.MANUAL, null, null);
+      Decision refusal = last;
+      return confirmation
+          .flatMap(_ -> afterApproval(snapshot, refusal, readiness))
+          .map(it -> new PromotionForecast(it, PromotionMode.ON_APPROVAL, null, null))
+          .orElseGet(() -> new PromotionForecast(refusal, PromotionMode.MANUAL, null, null));
     }
     Node candidate = last.bestCandidate().orElseThrow().node();
     Optional<Finding> risk = findPromotionRisk(due, candidate, readiness);
@@ -61,6 +65,36 @@ public final class PromotionForecaster {
             .max(Duration::compareTo)
             .orElse(null),
         risk.or(() -> findClientProblem(candidate, readiness)).orElse(null));
+  }
+
+  /**
+   * Returns the refusal with the candidate and loss of its approval. Without the control database,
+   * any remaining instance can execute that.
+   */
+  private static Optional<Decision> afterApproval(
+      DecisionSnapshot snapshot, Decision refusal, Readiness readiness) {
+    return FailoverProposals.of(
+            snapshot.withContext(snapshot.circumstances().ifControlDatabaseUp()), readiness)
+        .filter(_ -> !snapshot.votes().isEmpty())
+        .map(FailoverProposals.Proposal::decision)
+        .map(approved ->
+            new Decision(
+                refusal.rule(),
+                refusal.outcome(),
+                refusal.reason(),
+                null,
+                Stream.concat(
+                        approved.bestCandidate().stream(),
+                        refusal.candidates().stream()
+                            .filter(it ->
+                                !it.node()
+                                    .id()
+                                    .equals(approved.bestCandidate().orElseThrow().node().id())))
+                    .toList(),
+                approved.loss(),
+                refusal.vetoes(),
+                refusal.overridden(),
+                refusal.votes()));
   }
 
   private static DecisionSnapshot unconfirmed(DecisionSnapshot snapshot) {

@@ -72,7 +72,7 @@ public record ReplayRules(
      */
     record Await(List<Node> standbys, StandbyPosition bottleneck) implements Action {}
 
-    /** Let a ready standby stream the WAL that only a stalled one has. */
+    /** Let a ready standby stream WAL that only a stalled one, or one that needs approval, has. */
     record Transfer(StandbyPosition source, Node receiver) implements Action {}
   }
 
@@ -82,6 +82,32 @@ public record ReplayRules(
    * @param failedSources the standbys from which a transfer has failed
    */
   public Action decide(Set<NodeId> failedSources) {
+    return catchUp(failedSources).orElseGet(() -> decideAmongCandidates(failedSources));
+  }
+
+  /** A standby can receive WAL only once it has replayed its own. */
+  private Optional<Action> catchUp(Set<NodeId> failedSources) {
+    Set<NodeId> unusable = new HashSet<>(unavailable);
+    unusable.addAll(failedSources);
+    List<PromotionCandidate> candidates =
+        CandidateSelector.of(topology, positions).stream()
+            .filter(it -> it.eligible() && !unavailable.contains(it.node().id()))
+            .toList();
+    return candidates.stream()
+        .findFirst()
+        .flatMap(best -> CatchUpRules.source(topology, positions, best, unusable))
+        .flatMap(source ->
+            candidates.stream()
+                .map(it -> positionOf(it.node()))
+                .filter(it -> isReady(it) || (it.canRepointPromptly() && !pace(it).isStalled()))
+                .findFirst()
+                .map(it ->
+                    isReady(it)
+                        ? new Action.Transfer(source, it.node())
+                        : new Action.Await(List.of(it.node()), it)));
+  }
+
+  private Action decideAmongCandidates(Set<NodeId> failedSources) {
     Choice choice = CandidateSelector.choose(topology, positions, unavailable);
     if (!(choice instanceof Choice.Promote promote)) {
       return new Action.Proceed(choice);

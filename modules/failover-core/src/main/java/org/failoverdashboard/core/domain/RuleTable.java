@@ -19,11 +19,13 @@ import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.HookStatus;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -191,6 +193,15 @@ public final class RuleTable {
                       + " was quiesced for a switchover that has ended")
               .withSubject(facts -> quiescedPrimary(facts).orElseThrow()),
           rule(
+                  "approval-unknown",
+                  "the guard on its host has fenced the published primary, and a standby that needs approval has not responded since this instance started",
+                  facts -> mayRemoveGuardFence(facts) && !unreachedApprovalTargets(facts).isEmpty(),
+                  DecisionOutcome.REFUSE,
+                  "an emergency failover may have promoted that standby while this site was down")
+              .withReason(facts ->
+                  "the primary stays fenced, because %s may have been promoted on approval and does not respond; restore the connection, or check that it is still a standby and put it in maintenance"
+                      .formatted(String.join(" or ", unreachedApprovalTargets(facts)))),
+          rule(
                   GUARD_FENCE_RULE,
                   "the guard on its host has fenced the published primary, and no other node"
                       + " was promoted",
@@ -287,6 +298,13 @@ public final class RuleTable {
                       + " must choose one")
               .withReason(
                   facts -> facts.divergenceRefusal().map(FailoverRefusal::reason).orElse("")),
+          rule(
+                  ProposedFailover.RULE,
+                  "a failover is required, but only standbys that need approval can be promoted, or the others cannot fetch their WAL",
+                  facts -> facts.failoverRequired() && facts.approvalRefusal().isPresent(),
+                  DecisionOutcome.REFUSE,
+                  "promotion: manual and other_domains: manual leave that choice to an operator")
+              .withReason(facts -> facts.approvalRefusal().orElseThrow().reason()),
           rule(
                   "no-candidate",
                   "a failover is required, but no standby can be promoted",
@@ -460,6 +478,15 @@ public final class RuleTable {
             .filter(state -> state.systemIdentifier().equals(facts.publishedSystemIdentifier()))
             .noneMatch(
                 state -> !state.inRecovery() && state.timeline() > facts.publishedTimeline());
+  }
+
+  private static List<String> unreachedApprovalTargets(DecisionFacts facts) {
+    return facts.snapshot().observations().others().stream()
+        .filter(it -> it.lastAnswer() == null)
+        .map(NodeObservations::node)
+        .filter(node -> facts.cluster().needsApproval(node) && !node.maintenance())
+        .map(Node::name)
+        .toList();
   }
 
   /** Finds a manually promoted node, unless the request overrides competing timelines. */

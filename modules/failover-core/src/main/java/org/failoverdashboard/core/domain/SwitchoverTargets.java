@@ -59,6 +59,10 @@ public final class SwitchoverTargets {
       Set<String> overrides) {
     Policy policy = snapshot.cluster().policy();
     return DecisionFacts.of(Drawbacks.rank(snapshot, readiness)).candidates().stream()
+        .map(candidate ->
+            candidate.awaitsApproval() && candidate.node().id().equals(requestedTarget)
+                ? candidate.withBlocker(null)
+                : candidate)
         .map(candidate -> applyClosedRegionRule(candidate, requestedTarget))
         .map(candidate -> applyBlockerChecks(snapshot, candidate, overrides))
         .map(candidate ->

@@ -12,6 +12,7 @@ import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.domain.CandidateSelector;
 import org.failoverdashboard.core.plan.FailoverState.Trigger;
@@ -515,10 +516,20 @@ public final class Failover {
     return node;
   }
 
-  /** A switchover stays open, so that its quiesced primary is released when it returns. */
+  /**
+   * A switchover stays open, so that its quiesced primary is released when it returns. It ends if
+   * it would block an approval.
+   */
   private FailoverResult abandon(String rule, String reason)
       throws FailoverLogException, InterruptedException {
-    return claim.target() == null ? rollBack(rule, reason) : new FailoverResult.Suspended(reason);
+    if (claim.target() == null) {
+      return rollBack(rule, reason);
+    }
+    if (!rule.equals(ProposedFailover.RULE)) {
+      return new FailoverResult.Suspended(reason);
+    }
+    reattachStandbys();
+    return recordAbandoned(rule, reason);
   }
 
   /**

@@ -20,6 +20,7 @@ import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.domain.CandidateSelector;
+import org.failoverdashboard.core.domain.CatchUpRules;
 import org.failoverdashboard.core.domain.DataLossEstimator;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: a server with another system identifier is never changed.
  */
 final class FailoverStandbys {
+  private static final Duration TRANSFER_STALL_TIMEOUT = Duration.ofSeconds(5);
+
   private record NodeStep(FailoverStep step, NodeId node) {}
 
   private final FailoverClaim claim;
@@ -133,14 +136,13 @@ final class FailoverStandbys {
    * @param primaryStopped whether the former primary's processes are known to have ended
    */
   CandidateSelector.Choice selectCandidate(boolean primaryStopped) throws InterruptedException {
-    CandidateSelector.Choice choice =
-        CandidateSelector.choose(topology(), positions.values(), excludedNodes);
+    CandidateSelector.Choice choice = chooseAssumingCatchUp();
     if (choice instanceof CandidateSelector.Choice.Refuse refuse
         && primaryStopped
         && excludedNodes.isEmpty()
         && wouldHaveQuorum(refuse.candidates())) {
       pauseUndetachedStandbys();
-      choice = CandidateSelector.choose(topology(), positions.values(), excludedNodes);
+      choice = chooseAssumingCatchUp();
     }
     if (choice instanceof CandidateSelector.Choice.Refuse refuse) {
       return new CandidateSelector.Choice.Refuse(
@@ -149,6 +151,14 @@ final class FailoverStandbys {
           refuse.candidates());
     }
     return choice;
+  }
+
+  /** {@link ReplayWait} makes the final choice, from the actual positions. */
+  private CandidateSelector.Choice chooseAssumingCatchUp() {
+    return CandidateSelector.choose(
+        topology(),
+        CatchUpRules.assumeCaughtUp(topology(), positions.values(), excludedNodes),
+        excludedNodes);
   }
 
   /** Whether the best candidate could acknowledge commits with the working standbys alone. */
@@ -213,13 +223,25 @@ final class FailoverStandbys {
     executor
         .begin(
             List.of(receiver),
-            node ->
-                attach(node, source.node())
-                    && nodeOperations.awaitStream(
-                        node, source.node(), source.position(), true, timeouts.prove()))
+            node -> attach(node, source.node()) && awaitTransfer(source, node, before))
         .await();
     return startDetach(List.of(receiver)).await().values().stream()
         .anyMatch(it -> it.position().compareTo(before) > 0);
+  }
+
+  /** The receiver first streams its last segment again, which can be slow on a distant link. */
+  private boolean awaitTransfer(StandbyPosition source, Node receiver, Lsn before)
+      throws NodeOperationException, InterruptedException {
+    Lsn streamed = Lsn.ZERO;
+    while (!nodeOperations.awaitStream(
+        receiver, source.node(), source.position(), true, TRANSFER_STALL_TIMEOUT)) {
+      Lsn previous = streamed;
+      streamed = nodeOperations.streamPosition(receiver);
+      if (streamed.compareTo(previous) <= 0 || streamed.compareTo(before) > 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   NodeOperations.Promoted promote(Node candidate, Lsn requiredPosition)

@@ -211,6 +211,11 @@ public interface NodeOperations {
       Node standby, Node source, Lsn position, boolean endConflicts, Duration timeout)
       throws NodeOperationException, InterruptedException;
 
+  /** Returns how far the standby's current connection has streamed; zero without one. */
+  default Lsn streamPosition(Node standby) throws NodeOperationException {
+    return Lsn.ZERO;
+  }
+
   /** Waits briefly for the standby's stream to end, and returns whether it has. */
   default boolean awaitStreamEnd(Node standby) throws NodeOperationException {
     throw new NodeOperationException(false, "the stream cannot be observed on " + standby.name());

@@ -13,6 +13,8 @@ import org.failoverdashboard.core.api.Condition.Fix;
 import org.failoverdashboard.core.api.Condition.Input;
 import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 
@@ -144,11 +146,22 @@ public final class PromotionChecks {
                   "an earlier check blocks every candidate",
                   "No standby is fit for promotion: other findings block {name}.",
                   "Fix the findings of at least one standby."),
+          check(ProposedFailover.RULE, FORBIDS_FAILOVER)
+              .given(PromotionChecks::needsApproval)
+              .inCluster(context ->
+                  context.lost().candidates().stream()
+                      .filter(PromotionCandidate::awaitsApproval)
+                      .map(it -> it.node().name()))
+              .texts(
+                  "only standbys that need approval could replace the primary",
+                  "No failover would start until a user approves the promotion of {name}.",
+                  "For automatic failover, restore or add a standby with promotion: allowed in the primary's failure domain.")
+              .traits(Trait.INTENTIONAL),
           check("refused-by-rule", FORBIDS_FAILOVER)
               .detect(context ->
                   context.refusalReason().stream()
                       .filter(reason -> context.cluster().nodes().size() > 1)
-                      .filter(reason -> !isLossRefused(context))
+                      .filter(reason -> !isLossRefused(context) && !needsApproval(context))
                       .map(reason ->
                           Hit.clusterWide(context.describeRefusal(), context.lost().rule())))
               .texts(
@@ -163,8 +176,13 @@ public final class PromotionChecks {
   private static boolean confirmsWithoutPromotion(
       ReadinessContext context, ServerInspection standby) {
     return !standby.node().maintenance()
+        && !context.cluster().needsApproval(standby.node())
         && context.lost().candidates().stream()
             .anyMatch(it -> it.node().equals(standby.node()) && it.synchronous() && !it.eligible());
+  }
+
+  private static boolean needsApproval(ReadinessContext context) {
+    return context.lost().rule().equals(ProposedFailover.RULE);
   }
 
   private static boolean isLossRefused(ReadinessContext context) {

@@ -5,12 +5,15 @@ import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.check;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FindingAlert.Evidence;
+import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.Site;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.domain.PromotionForecaster;
 import org.failoverdashboard.core.domain.RegionFailure;
@@ -75,7 +78,9 @@ final class RegionChecks {
 
   private static DecisionSnapshot simulateRegionLoss(ReadinessContext context, String region) {
     return RegionFailure.of(
-        context.deployment().layout(), context.snapshot().ifLeading().ifAutomatic(), region);
+        context.deployment().layout(),
+        context.snapshot().ifLeading().ifAutomatic(),
+        Site.ofRegion(region));
   }
 
   private static Stream<Hit> findDataLossRisk(ReadinessContext context) {
@@ -101,10 +106,11 @@ final class RegionChecks {
         .filter(_ -> context.refusalReason().isEmpty())
         .map(primary -> primary.node().region())
         .flatMap(region ->
-            ReadinessContext.refusalReason(
+            Optional.of(
                 PromotionForecaster.forecast(
-                        simulateRegionLoss(context, region), Readiness.NO_FINDINGS)
-                    .decision())
+                    simulateRegionLoss(context, region), Readiness.NO_FINDINGS))
+                .filter(it -> it.mode() != PromotionMode.ON_APPROVAL)
+                .flatMap(it -> ReadinessContext.refusalReason(it.decision()))
                 .map(reason -> Hit.clusterWide(region, reason))
                 .stream());
   }
@@ -140,7 +146,11 @@ final class RegionChecks {
           return SynchronousCommitFindings.synchronousSetting(primary).names().stream()
                   .allMatch(eligibleStandbys::contains)
               ? Stream.empty()
-              : Stream.of(Hit.onServer(primary, "an eligible standby", "its region"));
+              : Stream.of(
+                  Hit.onServer(
+                      primary,
+                      "an eligible standby",
+                      "its " + cluster.policy().synchronousGoal().unit()));
         });
   }
 

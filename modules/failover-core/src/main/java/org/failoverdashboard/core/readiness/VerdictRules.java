@@ -15,6 +15,7 @@ import org.failoverdashboard.core.api.PromotionForecast;
 import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.Drawbacks;
+import org.failoverdashboard.core.domain.FailoverProposals;
 import org.failoverdashboard.core.domain.PromotionForecaster;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -47,7 +48,13 @@ public final class VerdictRules {
     }
     if (now.circumstances().failoverRunning() || !now.diagnosis().kind().acceptsWrites()) {
       // Only the leader instance ranks the standbys by itself.
-      return duringOutage(readiness == null ? now : Drawbacks.rank(now, readiness));
+      DecisionSnapshot ranked = readiness == null ? now : Drawbacks.rank(now, readiness);
+      return FailoverProposals.of(
+              ranked, Objects.requireNonNullElse(readiness, Readiness.NO_FINDINGS))
+          .map(FailoverProposals.Proposal::failover)
+          .map(it ->
+              new FailoverVerdict(FailoverState.ACTION_REQUIRED, it.describe() + ".", null, it))
+          .orElseGet(() -> duringOutage(ranked));
     }
     if (readiness == null) {
       return new FailoverVerdict(FailoverState.CHECKING, "The readiness checks have not run yet.");
@@ -55,6 +62,13 @@ public final class VerdictRules {
     if (!readiness.ready() && predatesRoleChange(readiness, now)) {
       return new FailoverVerdict(
           FailoverState.CHECKING, "The readiness checks have not run since the primary changed.");
+    }
+    if (crash.mode() == PromotionMode.ON_APPROVAL) {
+      return new FailoverVerdict(
+          FailoverState.NOT_READY,
+          "If the primary fails, "
+              + crash.describe()
+              + ". No standby would be promoted automatically.");
     }
     if (crash.mode() == PromotionMode.MANUAL) {
       // A finding about the time after a failover must not hide that none would start.
@@ -112,7 +126,7 @@ public final class VerdictRules {
       DecisionSnapshot now, Readiness readiness, Decision crash) {
     return crash.loss() == null
         || crash.loss().splitBrainRisk().isEmpty()
-        || PromotionForecaster.forecast(now.ifHostLost(), readiness).mode() != PromotionMode.MANUAL;
+        || PromotionForecaster.forecast(now.ifHostLost(), readiness).mode().startsByItself();
   }
 
   /** The data loss guard starts only at a real failure, so a prediction has to add its delay. */

@@ -11,6 +11,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.plan.Failover;
 import org.failoverdashboard.core.plan.FailoverClaim;
@@ -645,6 +646,9 @@ public final class SupervisedCluster {
       case FailoverResult.Abandoned abandoned -> {
         markEndRecorded();
         snapshotFactory.failoverAbandoned(cluster);
+        if (abandoned.rule().equals(ProposedFailover.RULE)) {
+          snapshotFactory.catchUpFailed(cluster);
+        }
         retry.backOffToMax();
         blocked(open, abandoned.rule(), abandoned.reason());
         store(open);

@@ -12,6 +12,7 @@ import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.Site;
 import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.junit.jupiter.api.Test;
@@ -115,7 +116,7 @@ class DrawbackRankingTest {
             List.of(
                 snapshot.ifPrimaryDied(),
                 snapshot.ifHostLost(),
-                RegionFailure.ofNodes(snapshot, "region-alpha")))
+                RegionFailure.ofNodes(snapshot, Site.ofRegion("region-alpha"))))
         .extracting(it -> first(RuleTable.decide(it).candidates()))
         .containsOnly(expected);
   }

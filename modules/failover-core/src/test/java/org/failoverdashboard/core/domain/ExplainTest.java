@@ -16,6 +16,7 @@ import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.Site;
 import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +53,7 @@ class ExplainTest {
                 + " or disabled: ROLE app");
 
     Decision regionLossDecision =
-        RuleTable.decide(RegionFailure.ofNodes(cluster.snapshot(), "region-alpha"));
+        RuleTable.decide(RegionFailure.ofNodes(cluster.snapshot(), Site.ofRegion("region-alpha")));
 
     assertThat(regionLossDecision.rule()).isEqualTo("silent-without-quorum");
     assertThat(regionLossDecision.reason()).contains("synchronous commit is disabled for ROLE app");
@@ -134,7 +135,8 @@ class ExplainTest {
 
     Decision decision =
         RuleTable.decide(
-            RegionFailure.ofNodes(cluster.snapshot().withMassFailure(massFailure), "region-alpha"));
+            RegionFailure.ofNodes(
+                cluster.snapshot().withMassFailure(massFailure), Site.ofRegion("region-alpha")));
 
     assertThat(decision.rule()).isEqualTo("vetoed");
     assertThat(decision.reason()).contains("3 of 9 clusters are failing at once");
@@ -143,7 +145,8 @@ class ExplainTest {
 
   @Test
   void losingPrimaryRegionCausesFailover() {
-    Decision decision = RuleTable.decide(RegionFailure.ofNodes(cluster.snapshot(), "region-alpha"));
+    Decision decision =
+        RuleTable.decide(RegionFailure.ofNodes(cluster.snapshot(), Site.ofRegion("region-alpha")));
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(decision.reason()).contains("assuming that region region-alpha fails now");
@@ -155,7 +158,8 @@ class ExplainTest {
     TestCluster sameRegion = cluster.region("beta", "region-alpha");
 
     Decision decision =
-        RuleTable.decide(RegionFailure.ofNodes(sameRegion.snapshot(), "region-alpha"));
+        RuleTable.decide(
+            RegionFailure.ofNodes(sameRegion.snapshot(), Site.ofRegion("region-alpha")));
 
     assertThat(decision.rule()).isEqualTo("loss-not-allowed");
     assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
@@ -178,13 +182,16 @@ class ExplainTest {
     assertThat(RuleTable.decide(asyncCluster.snapshot().ifPrimaryDied()).rule())
         .isEqualTo("primary-dead");
     assertThat(
-            RuleTable.decide(RegionFailure.ofNodes(asyncCluster.snapshot(), "region-alpha")).rule())
+            RuleTable.decide(
+                    RegionFailure.ofNodes(asyncCluster.snapshot(), Site.ofRegion("region-alpha")))
+                .rule())
         .isEqualTo("silent-without-quorum");
   }
 
   @Test
   void losingStandbyRegionOnlyDegradesCluster() {
-    Decision decision = RuleTable.decide(RegionFailure.ofNodes(cluster.snapshot(), "region-beta"));
+    Decision decision =
+        RuleTable.decide(RegionFailure.ofNodes(cluster.snapshot(), Site.ofRegion("region-beta")));
 
     assertThat(decision.rule()).isEqualTo("degraded");
     assertThat(decision.reason()).contains("region-beta");
@@ -193,7 +200,8 @@ class ExplainTest {
   @Test
   void losingAllSynchronousStandbysStallsCommits() {
     DecisionSnapshot snapshot =
-        RegionFailure.ofNodes(moveToRegionBeta("beta", "gamma").snapshot(), "region-beta");
+        RegionFailure.ofNodes(
+            moveToRegionBeta("beta", "gamma").snapshot(), Site.ofRegion("region-beta"));
     Decision decision = RuleTable.decide(snapshot);
 
     assertThat(decision.rule()).isEqualTo("commits-stalled");
@@ -214,7 +222,7 @@ class ExplainTest {
                 .streams("beta", 1000)
                 .streams("gamma", 1000)
                 .snapshot(),
-            "region-beta");
+            Site.ofRegion("region-beta"));
     assertThat(RuleTable.decide(localCommitSnapshot).rule()).isEqualTo("degraded");
     assertThat(
             SynchronousQuorumCheck.whyWritesWait(
@@ -232,14 +240,15 @@ class ExplainTest {
                 .cascadesTo("beta", 1000, "gamma")
                 .streams("gamma", 1000, 1, "beta")
                 .snapshot(),
-            "region-beta");
+            Site.ofRegion("region-beta"));
 
     assertThat(RuleTable.decide(snapshot).rule()).isEqualTo("commits-stalled");
   }
 
   @Test
   void reportsTooFewSynchronousStandbysAfterPromotion() {
-    DecisionSnapshot snapshot = RegionFailure.ofNodes(cluster.snapshot(), "region-alpha");
+    DecisionSnapshot snapshot =
+        RegionFailure.ofNodes(cluster.snapshot(), Site.ofRegion("region-alpha"));
     assertThat(SynchronousQuorumCheck.whyWritesWait(snapshot, RuleTable.decide(snapshot)))
         .isEmpty();
 
@@ -253,7 +262,7 @@ class ExplainTest {
             .streams("gamma", 1000)
             .streams("delta", 1000);
     DecisionSnapshot regionLostSnapshot =
-        RegionFailure.ofNodes(fourNodeCluster.snapshot(), "region-alpha");
+        RegionFailure.ofNodes(fourNodeCluster.snapshot(), Site.ofRegion("region-alpha"));
     Decision decision = RuleTable.decide(regionLostSnapshot);
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
@@ -277,7 +286,9 @@ class ExplainTest {
 
   @Test
   void losingRegionWithoutNodesLeavesClusterHealthy() {
-    assertThat(RuleTable.decide(RegionFailure.ofNodes(cluster.snapshot(), "elsewhere")).rule())
+    assertThat(
+            RuleTable.decide(RegionFailure.ofNodes(cluster.snapshot(), Site.ofRegion("elsewhere")))
+                .rule())
         .isEqualTo("healthy");
   }
 
@@ -286,7 +297,8 @@ class ExplainTest {
     TestCluster deadCluster = TestCluster.deadPrimary();
 
     assertThat(
-            RuleTable.decide(RegionFailure.ofNodes(deadCluster.snapshot(), "region-beta"))
+            RuleTable.decide(
+                    RegionFailure.ofNodes(deadCluster.snapshot(), Site.ofRegion("region-beta")))
                 .outcome())
         .isEqualTo(DecisionOutcome.REFUSE);
   }

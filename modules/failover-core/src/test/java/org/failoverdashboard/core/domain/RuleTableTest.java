@@ -271,6 +271,26 @@ final class RuleTableTest {
             TestCluster.healthy().diskFull().failoverRequested()),
         Arguments.of("vetoed", DecisionOutcome.REFUSE, TestCluster.deadPrimary().paused()),
         Arguments.of(
+            "needs-approval",
+            DecisionOutcome.REFUSE,
+            TestCluster.deadPrimary().neverPromote("beta").manual("gamma")),
+        Arguments.of(
+            "approval-unknown",
+            DecisionOutcome.REFUSE,
+            guardedCluster().withNode("delta").manual("delta").refuses("delta")),
+        Arguments.of(
+            "guard-fence",
+            DecisionOutcome.RELEASE,
+            guardedCluster()
+                .withNode("delta")
+                .manual("delta")
+                .refuses("delta")
+                .maintenance("delta")),
+        Arguments.of(
+            "guard-fence",
+            DecisionOutcome.RELEASE,
+            guardedCluster().manual("beta").refuses("beta")),
+        Arguments.of(
             "no-candidate",
             DecisionOutcome.REFUSE,
             TestCluster.deadPrimary().neverPromote("beta").neverPromote("gamma")),

@@ -429,6 +429,9 @@ class ReadinessTableTest {
             "password-refused gamma"),
         new Case(it -> new Answers(TestCluster.healthy().paused()), "refused-by-rule"),
         new Case(
+            _ -> new Answers(TestCluster.healthy().manual("beta").manual("gamma")),
+            "needs-approval"),
+        new Case(
             it -> new Answers(TestCluster.healthy().automaticFailover(false)),
             "automatic-failover-off"),
         new Case(

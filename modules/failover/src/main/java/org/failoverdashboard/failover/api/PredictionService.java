@@ -3,7 +3,9 @@ package org.failoverdashboard.failover.api;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.api.ResumePreview;
+import org.failoverdashboard.core.api.Site;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -24,8 +26,11 @@ public interface PredictionService {
    */
   List<FailoverPrediction> nodesLost(String region);
 
-  /** Returns whether the control database could not commit if the region failed now. */
-  boolean losesControlDatabase(String region);
+  /** Returns whether the control database could not commit if the site failed now. */
+  boolean losesControlDatabase(Site site);
+
+  /** Returns the failover that awaits approval now, if there is one. */
+  Optional<ProposedFailover> proposal(ClusterId cluster);
 
   /** Predicts the effect of resuming the cluster now. */
   ResumePreview resume(Cluster cluster);
@@ -56,6 +61,10 @@ public interface PredictionService {
    *
    * @param predictions empty if the assessment has no explanation
    */
-  record ScopedAssessment(
-      ClusterAssessment assessment, Map<FailureScope, FailoverPrediction> predictions) {}
+  record ScopedAssessment(ClusterAssessment assessment, List<ScopedPrediction> predictions) {}
+
+  /**
+   * @param site what fails; the primary's region for a process or host
+   */
+  record ScopedPrediction(FailureScope scope, Site site, FailoverPrediction prediction) {}
 }

@@ -3,6 +3,7 @@ package org.failoverdashboard.failover.api;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.core.api.Site;
 
 /**
  * The Failover Dashboard components that are configured to be in a region.
@@ -35,7 +36,7 @@ public record RegionComponents(
    * @param redisRegion the region of Redis, if configured
    */
   public static RegionComponents of(
-      String region,
+      Site site,
       List<RunningInstance> instances,
       boolean controlDatabase,
       Optional<String> redisRegion) {
@@ -45,7 +46,7 @@ public record RegionComponents(
             .toList();
     List<LocatedInstance> there =
         running.stream()
-            .filter(it -> region.equals(it.region()))
+            .filter(it -> site.contains(it.region()))
             .map(it -> new LocatedInstance(it.name(), it.leads()))
             .toList();
     int withoutRegionCount = (int) running.stream().filter(it -> it.region() == null).count();
@@ -54,6 +55,6 @@ public record RegionComponents(
         running.size() - there.size() - withoutRegionCount,
         withoutRegionCount,
         controlDatabase,
-        redisRegion.filter(region::equals).isPresent());
+        redisRegion.filter(site::contains).isPresent());
   }
 }

@@ -55,6 +55,7 @@ public final class EvacuationRules {
       Function<@Nullable NodeId, Decision> forecast) {
     return forecast.apply(null).candidates().stream()
         .map(PromotionCandidate::node)
+        .filter(node -> !cluster.needsApproval(node))
         .filter(node -> isHealthy.test(FaultLocation.node(cluster, node)))
         .filter(node -> isAcceptable(forecast.apply(node.id())))
         .findFirst();

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -38,7 +39,7 @@ public record ScheduledFailback(SwitchoverScheduler.Request request, Node target
     Cluster cluster = observations.cluster().withClosedRegions(closedRegions);
     return DailyWindow.of(cluster.policy().home())
         .flatMap(hours ->
-            cluster.failbackCandidates().stream()
+            targets(cluster)
                 .filter(node -> isStable(observations, node, nowNanos))
                 .findFirst()
                 .map(node -> scheduleWithin(hours, cluster, node, now)))
@@ -48,7 +49,11 @@ public record ScheduledFailback(SwitchoverScheduler.Request request, Node target
   /** Whether the policy still brings the primary there; it, or the primary, may have changed. */
   public static boolean wants(Cluster cluster, @Nullable String target) {
     return DailyWindow.of(cluster.policy().home()).isPresent()
-        && cluster.failbackCandidates().stream().anyMatch(node -> node.name().equals(target));
+        && targets(cluster).anyMatch(node -> node.name().equals(target));
+  }
+
+  private static Stream<Node> targets(Cluster cluster) {
+    return cluster.failbackCandidates().stream().filter(node -> !cluster.needsApproval(node));
   }
 
   private static ScheduledFailback scheduleWithin(

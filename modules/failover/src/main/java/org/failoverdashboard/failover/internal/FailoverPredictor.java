@@ -1,7 +1,8 @@
 package org.failoverdashboard.failover.internal;
 
 import jakarta.inject.Inject;
-import java.util.EnumMap;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,8 +14,10 @@ import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
 import org.failoverdashboard.core.api.InstallationLayout;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.PromotionForecast;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.ResumePreview;
+import org.failoverdashboard.core.api.Site;
 import org.failoverdashboard.core.domain.PromotionForecaster;
 import org.failoverdashboard.core.domain.RegionFailure;
 import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
@@ -30,6 +33,7 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +43,15 @@ final class FailoverPredictor implements PredictionService {
   private final MonitoringService monitoring;
   private final SnapshotFactory snapshotFactory;
   private final ReadinessMonitor readinessMonitor;
+  private final Inventory inventory;
 
   @Inject
   FailoverPredictor(
       MonitoringService monitoring,
       SnapshotFactory snapshotFactory,
-      ReadinessMonitor readinessMonitor) {
+      ReadinessMonitor readinessMonitor,
+      Inventory inventory) {
+    this.inventory = inventory;
     this.monitoring = monitoring;
     this.snapshotFactory = snapshotFactory;
     this.readinessMonitor = readinessMonitor;
@@ -109,6 +116,14 @@ final class FailoverPredictor implements PredictionService {
   }
 
   @Override
+  public Optional<ProposedFailover> proposal(ClusterId cluster) {
+    return monitoring
+        .cluster(cluster)
+        .filter(observed -> !observed.diagnosis().kind().acceptsWrites())
+        .map(observed -> assess(snapshotFactory.cachedSnapshot(observed)).verdict().proposal());
+  }
+
+  @Override
   public boolean isReady(ClusterId cluster) {
     // A blocking finding or an outage already rules out READY, so the prediction is skipped.
     return readinessMonitor
@@ -152,50 +167,75 @@ final class FailoverPredictor implements PredictionService {
         snapshotFactory.predictMassFailure(node -> node.region().equals(region));
     return monitoring.all().stream()
         .filter(observed -> hasNodeIn(observed.observations().cluster(), region))
-        .map(observed -> predictWithoutRegion(observed, region, layout, massFailure))
+        .map(observed -> predictWithout(observed, Site.ofRegion(region), layout, massFailure))
         .toList();
   }
 
-  private FailoverPrediction predictWithoutRegion(
+  private FailoverPrediction predictWithout(
       ClusterObserved observed,
-      String region,
+      Site site,
       InstallationLayout layout,
       @Nullable MassFailure massFailure) {
     Cluster cluster = observed.observations().cluster();
     DecisionSnapshot snapshot =
-        RegionFailure.of(layout, snapshotFactory.forPrediction(observed), region)
+        RegionFailure.of(layout, snapshotFactory.forPrediction(observed), site)
             .ifLeading()
             .withMassFailure(massFailure);
-    return predict(cluster, losesPrimary(cluster, region), snapshot);
+    return predict(cluster, site.holdsPrimaryOf(cluster), snapshot);
   }
 
   @Override
-  public boolean losesControlDatabase(String region) {
-    return snapshotFactory.layout().losesControlDatabase(region);
+  public boolean losesControlDatabase(Site site) {
+    return snapshotFactory.layout().losesControlDatabase(site);
   }
 
   @Override
   public ScopedAssessment assessByScope(ClusterId id) {
     ClusterObserved observed = monitoring.cluster(id).orElse(null);
     if (observed == null) {
-      return new ScopedAssessment(ClusterAssessment.PENDING, Map.of());
+      return new ScopedAssessment(ClusterAssessment.PENDING, List.of());
     }
     DecisionSnapshot now = freshSnapshot(observed).ifLeading();
     ClusterAssessment assessment = assess(now);
     FailoverPrediction crash = assessment.explanation();
     if (crash == null || observed.observations().primary().isEmpty()) {
-      return new ScopedAssessment(assessment, Map.of());
+      return new ScopedAssessment(assessment, List.of());
     }
-    String region = observed.observations().primary().orElseThrow().node().region();
-    MassFailure massFailure =
-        snapshotFactory.predictMassFailure(node -> node.region().equals(region));
-    Map<FailureScope, FailoverPrediction> predictions = new EnumMap<>(FailureScope.class);
-    predictions.put(FailureScope.PROCESS, crash);
-    predictions.put(FailureScope.HOST, predict(crash.cluster(), true, now.ifHostLost()));
-    predictions.put(
-        FailureScope.REGION,
-        predictWithoutRegion(observed, region, snapshotFactory.layout(), massFailure));
+    Site region = Site.ofRegion(observed.observations().primary().orElseThrow().node().region());
+    List<ScopedPrediction> predictions = new ArrayList<>();
+    predictions.add(new ScopedPrediction(FailureScope.PROCESS, region, crash));
+    predictions.add(
+        new ScopedPrediction(
+            FailureScope.HOST, region, predict(crash.cluster(), true, now.ifHostLost())));
+    List<Site> domains = failureDomains(crash.cluster());
+    if (domains.stream().noneMatch(it -> it.regions().equals(region.regions()))) {
+      predictions.add(predictLoss(observed, FailureScope.REGION, region));
+    }
+    domains.forEach(it -> predictions.add(predictLoss(observed, FailureScope.DOMAIN, it)));
     return new ScopedAssessment(assessment, predictions);
+  }
+
+  private ScopedPrediction predictLoss(ClusterObserved observed, FailureScope scope, Site site) {
+    return new ScopedPrediction(
+        scope,
+        site,
+        predictWithout(
+            observed,
+            site,
+            snapshotFactory.layout(),
+            snapshotFactory.predictMassFailure(site::holds)));
+  }
+
+  /** Returns the domains of a cluster whose settings depend on them, the primary's first. */
+  private List<Site> failureDomains(Cluster cluster) {
+    return cluster.nodes().stream()
+        .filter(_ -> cluster.distinguishesSites())
+        .map(Node::failureDomain)
+        .distinct()
+        .sorted()
+        .map(domain -> Site.ofDomain(domain, inventory.regions(), inventory.clusters()))
+        .sorted(Comparator.comparing(site -> !site.holdsPrimaryOf(cluster)))
+        .toList();
   }
 
   private DecisionSnapshot freshSnapshot(ClusterObserved observed) {
@@ -206,10 +246,5 @@ final class FailoverPredictor implements PredictionService {
 
   private static boolean hasNodeIn(Cluster cluster, String region) {
     return cluster.nodes().stream().anyMatch(node -> node.region().equals(region));
-  }
-
-  private static boolean losesPrimary(Cluster cluster, String region) {
-    return cluster.nodes().stream()
-        .anyMatch(node -> node.id().equals(cluster.primary()) && node.region().equals(region));
   }
 }

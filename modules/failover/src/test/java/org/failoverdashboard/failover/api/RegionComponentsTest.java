@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.failoverdashboard.core.api.Site;
 import org.failoverdashboard.failover.api.RegionComponents.LocatedInstance;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ class RegionComponentsTest {
   void listsComponentsInRegion() {
     RegionComponents components =
         RegionComponents.of(
-            REGION,
+            Site.ofRegion(REGION),
             List.of(
                 instance("fra-1", REGION, 0),
                 instance("fra-2", REGION, 30),
@@ -35,7 +36,8 @@ class RegionComponentsTest {
   @Test
   void omitsComponentsWithoutConfiguredRegion() {
     RegionComponents components =
-        RegionComponents.of(REGION, List.of(instance("a", null, 0)), false, Optional.empty());
+        RegionComponents.of(
+            Site.ofRegion(REGION), List.of(instance("a", null, 0)), false, Optional.empty());
 
     assertThat(components).isEqualTo(new RegionComponents(List.of(), 0, 1, false, false));
   }

@@ -13,7 +13,6 @@ import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
-import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.internal.hosts.FakeHostScript;
 import org.failoverdashboard.failover.internal.hosts.HostMonitor;
 import org.failoverdashboard.failover.internal.readiness.ReadinessInputs;
@@ -43,11 +42,11 @@ final class FailoverPredictorTest implements FakeLeaderInstance, NodeConnections
     ReadinessMonitor readiness = readinessMonitor();
     readiness.now(ID);
 
-    var result = new FailoverPredictor(this, snapshotFactory(), readiness).assessByScope(ID);
+    var result = new FailoverPredictor(this, snapshotFactory(), readiness, null).assessByScope(ID);
 
     Cluster assessed = result.assessment().explanation().cluster();
-    assertThat(result.predictions().values())
-        .map(FailoverPrediction::cluster)
+    assertThat(result.predictions())
+        .map(it -> it.prediction().cluster())
         .containsExactly(assessed, assessed, assessed);
   }
 

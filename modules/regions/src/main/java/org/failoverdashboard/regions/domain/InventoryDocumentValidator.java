@@ -122,6 +122,7 @@ final class InventoryDocumentValidator {
         .with(PolicyField.WAL_RETENTION_BYTES, stored.walRetentionBytes())
         .with(PolicyField.SLOT_LIMIT_BYTES, stored.slotLimitBytes())
         .with(PolicyField.AUTOMATIC_FAILOVER, stored.automaticFailover())
+        .with(PolicyField.OTHER_DOMAINS, stored.otherDomains())
         .with(PolicyField.APPROVAL_REQUIRED, stored.approvalRequired())
         .with(PolicyField.OBSERVERS_REQUIRED, stored.observersRequired());
   }

@@ -62,6 +62,17 @@ final class MissingGuardsTest {
   }
 
   @Test
+  void leavesFailureDomainWithoutApprovalCheck() {
+    assertThat(
+            violatedInvariant(
+                SYNCHRONOUS.overSites("home", "away", "away"),
+                1,
+                DisabledSafeguard.OTHER_DOMAINS_IGNORED,
+                MissingGuardsTest::killPrimary))
+        .isEqualTo("approval");
+  }
+
+  @Test
   void promotesLaggingStandbyWithoutPositionCheck() {
     assertThat(
             violatedInvariant(

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
@@ -22,12 +23,14 @@ import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.PromotionForecast;
 import org.failoverdashboard.core.api.PromotionForecast.PromotionMode;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.Site;
 import org.failoverdashboard.core.domain.PromotionForecaster;
 import org.failoverdashboard.core.domain.RegionFailure;
 import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.core.readiness.VerdictRules;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
@@ -50,12 +53,17 @@ import org.junit.jupiter.api.Test;
 final class ReadinessAgreementTest {
   private static final int FIRST_SEED = Integer.getInteger("readiness.seed", 1);
   private static final int CASES = Integer.getInteger("readiness.cases", 10_020);
+  private static final List<Region> REGIONS =
+      Stream.of("eu", "us", "ap", "sa")
+          .map(it -> new Region(it, it, 0, 0, domainOf(it), List.of(), 1))
+          .toList();
   private static final Duration STEP = Duration.ofMillis(100);
 
   private enum Loss {
     PROCESS,
     HOST,
-    REGION
+    REGION,
+    DOMAIN
   }
 
   private final Set<String> seenChecks = new HashSet<>();
@@ -97,6 +105,7 @@ final class ReadinessAgreementTest {
         new SimulationRun(
             new SimulationRunSpec(seed, List.of(spec), instances, delay, delay.dividedBy(2)),
             DisabledSafeguard.NONE)) {
+      REGIONS.forEach(it -> run.failureDomain(it.failureDomain(), it.code()));
       run.machines().forEach(it -> run.place(it, randomRegion(random)));
       List<SimulatedServer> servers = spec.names().stream().map(run::server).toList();
       run.fault(
@@ -115,13 +124,18 @@ final class ReadinessAgreementTest {
       run.useReadiness(readiness);
       Loss loss = pick(random, Loss.values());
       String region = spec.cluster().nodes().getFirst().region();
+      Site site =
+          loss == Loss.DOMAIN
+              ? Site.ofDomain(domainOf(region), REGIONS, List.of(spec.cluster()))
+              : Site.ofRegion(region);
       DecisionSnapshot leading = now.ifLeading();
       PromotionForecast forecast =
           PromotionForecaster.forecast(
               switch (loss) {
                 case PROCESS -> leading.ifPrimaryDied();
                 case HOST -> leading.ifHostLost();
-                case REGION -> RegionFailure.of(instance.snapshots().layout(), leading, region);
+                case REGION, DOMAIN ->
+                    RegionFailure.of(instance.snapshots().layout(), leading, site);
               },
               readiness);
 
@@ -140,11 +154,10 @@ final class ReadinessAgreementTest {
         }
       });
       long faultNanos = run.scheduler().now();
-      inject(loss, run, spec, region);
+      inject(loss, run, spec, site);
       boolean started =
           runUntil(run, decisionTimeout(run, spec, loss), () -> run.recorded(spec).term() > 1);
-      String predicted =
-          forecast.mode() == PromotionMode.MANUAL ? null : candidate(forecast.decision());
+      String predicted = forecast.mode().startsByItself() ? candidate(forecast.decision()) : null;
       String chosen = started ? candidate.get() : null;
 
       Supplier<String> context =
@@ -214,11 +227,18 @@ final class ReadinessAgreementTest {
     ClusterSpec spec =
         ClusterSpec.of("orders", size, synchronous, policy)
             .over(names.stream().map(_ -> randomRegion(random)).toArray(String[]::new));
+    if (random.nextInt(5) == 0) {
+      spec =
+          spec.overSites(
+              spec.cluster().nodes().stream()
+                  .map(it -> domainOf(it.region()))
+                  .toArray(String[]::new));
+    }
     return random.nextInt(8) == 0
         ? spec.with(
             names.get(random.nextInt(size)),
             random.nextInt(8) == 0,
-            pick(random, Promotion.ALLOWED, Promotion.NEVER))
+            pick(random, Promotion.ALLOWED, Promotion.MANUAL, Promotion.NEVER))
         : spec;
   }
 
@@ -252,20 +272,20 @@ final class ReadinessAgreementTest {
     return readiness;
   }
 
-  private static void inject(Loss loss, SimulationRun run, ClusterSpec spec, String region) {
+  private static void inject(Loss loss, SimulationRun run, ClusterSpec spec, Site site) {
     SimulatedServer primary = run.published(spec);
     run.fault(
         "lost: " + loss,
         switch (loss) {
           case PROCESS -> primary::kill;
           case HOST -> primary::powerOff;
-          case REGION ->
+          case REGION, DOMAIN ->
               () -> {
                 spec.cluster().nodes().stream()
-                    .filter(node -> node.region().equals(region))
+                    .filter(site::holds)
                     .forEach(node -> run.server(node.name()).powerOff());
                 run.machines().stream()
-                    .filter(it -> run.place(it).equals(region))
+                    .filter(it -> site.contains(run.place(it)))
                     .forEach(InstanceHost::crash);
               };
         });
@@ -286,6 +306,10 @@ final class ReadinessAgreementTest {
       run.run(STEP);
     }
     return condition.getAsBoolean();
+  }
+
+  private static String domainOf(String region) {
+    return Set.of("eu", "ap").contains(region) ? "east" : "west";
   }
 
   private static String randomRegion(SplittableRandom random) {

@@ -62,6 +62,7 @@ public final class SnapshotFactory {
   private final Time time;
   private final long startedNanos;
   private final Map<ClusterId, Long> lastFailoverNanos = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Long> failedCatchUpNanos = new ConcurrentHashMap<>();
   private final Map<ClusterId, NodeId> promotingNodes = new ConcurrentHashMap<>();
   private final Set<ClusterId> runningFailovers = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, NotFenced> fenceFailures = new ConcurrentHashMap<>();
@@ -182,8 +183,14 @@ public final class SnapshotFactory {
     releaseQueueSlot(cluster);
   }
 
+  /** Notes that a started failover came to need approval, so that it is not repeated at once. */
+  public void catchUpFailed(ClusterId cluster) {
+    failedCatchUpNanos.put(cluster, time.nanoTime());
+  }
+
   /** Notes a completed failover and starts the cool-down. */
   public void failoverCompleted(ClusterId cluster) {
+    failedCatchUpNanos.remove(cluster);
     runningFailovers.remove(cluster);
     recordLastFailover(cluster, Duration.ZERO);
   }
@@ -440,16 +447,17 @@ public final class SnapshotFactory {
         database.status().state() == ControlDatabase.State.READY || leadership.reachesDatabase(),
         runningFailovers.contains(observed.observations().cluster().id()),
         Duration.ofNanos(time.nanoTime() - startedNanos),
-        sinceLastFailover(observed.observations().cluster().id()),
+        since(lastFailoverNanos, observed.observations().cluster().id()),
         cachedFleetView == null ? null : cachedFleetView.massFailure(),
         null,
         unfencedNodes(observed.observations().cluster()),
         cachedFleetView == null ? null : voterCount(observed, () -> cachedFleetView),
-        hookStatus.apply(observed.observations().cluster()));
+        hookStatus.apply(observed.observations().cluster()),
+        since(failedCatchUpNanos, observed.observations().cluster().id()));
   }
 
-  private @Nullable Duration sinceLastFailover(ClusterId cluster) {
-    Long endedNanos = lastFailoverNanos.get(cluster);
+  private @Nullable Duration since(Map<ClusterId, Long> eventNanos, ClusterId cluster) {
+    Long endedNanos = eventNanos.get(cluster);
     return endedNanos == null ? null : Duration.ofNanos(time.nanoTime() - endedNanos);
   }
 

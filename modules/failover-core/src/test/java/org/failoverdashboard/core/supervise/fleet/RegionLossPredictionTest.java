@@ -17,6 +17,7 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.InstallationLayout;
 import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.api.Site;
 import org.failoverdashboard.core.domain.RegionFailure;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
@@ -120,13 +121,16 @@ class RegionLossPredictionTest {
 
     DecisionSnapshot after =
         RegionFailure.of(
-            layout, now.with(now.observations().with(now.cluster().with(policy))), "region-beta");
+            layout,
+            now.with(now.observations().with(now.cluster().with(policy))),
+            Site.ofRegion("region-beta"));
 
     assertThat(after.diagnosis().kind()).isEqualTo(expected);
   }
 
   private Decision predict() {
     return RuleTable.decide(
-        RegionFailure.of(snapshots.layout(), snapshots.forPrediction(fixture.observed()), LOST));
+        RegionFailure.of(
+            snapshots.layout(), snapshots.forPrediction(fixture.observed()), Site.ofRegion(LOST)));
   }
 }

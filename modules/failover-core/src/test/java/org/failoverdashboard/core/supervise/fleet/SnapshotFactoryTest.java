@@ -16,6 +16,7 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.core.api.Site;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.domain.RegionFailure;
 import org.failoverdashboard.core.domain.RuleTable;
@@ -61,7 +62,7 @@ class SnapshotFactoryTest {
                 RegionFailure.of(
                     snapshotFactory.layout(),
                     snapshotFactory.forPrediction(fixture.observed()),
-                    "b")))
+                    Site.ofRegion("b"))))
         .extracting(snapshot -> RuleTable.decide(snapshot.ifPrimaryDied()).outcome())
         .containsExactly(
             DecisionOutcome.FAIL_OVER, DecisionOutcome.FAIL_OVER, DecisionOutcome.REFUSE);

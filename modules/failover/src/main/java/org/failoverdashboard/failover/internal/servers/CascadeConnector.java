@@ -10,7 +10,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/** Lets one standby stream from another during a switchover. */
+/** Lets one standby stream from another during a switchover or failover. */
 record CascadeConnector(NodeSql sql, Time time) {
 
   private static final String CAPACITY_SQL =
@@ -28,6 +28,9 @@ record CascadeConnector(NodeSql sql, Time time) {
               where sender_host = %s and sender_port = %d
                 and greatest(written_lsn, receive_start_lsn) >= '%s') and %s\
       """;
+
+  private static final String STREAM_POSITION_SQL =
+      "select coalesce(max(written_lsn), '0/0') from pg_stat_wal_receiver where status = 'streaming'";
 
   /**
    * Examines the source first, so that a foreseeable failure does not interrupt the current stream.
@@ -69,6 +72,11 @@ record CascadeConnector(NodeSql sql, Time time) {
       JdbcReplicationSlots.ensureSlot(connection, slot);
     }
     return !slotInUse;
+  }
+
+  Lsn streamPosition(Node standby) throws NodeOperationException {
+    return NodeSql.parseLsn(
+        sql.run(standby, connection -> NodeSql.text(connection, STREAM_POSITION_SQL)));
   }
 
   boolean awaitStream(

@@ -299,6 +299,11 @@ public final class JdbcNodeOperations implements NodeOperations {
   }
 
   @Override
+  public Lsn streamPosition(Node standby) throws NodeOperationException {
+    return cascades.streamPosition(standby);
+  }
+
+  @Override
   public boolean awaitStreamEnd(Node standby) throws NodeOperationException {
     return sql.run(standby, WalSql::awaitStreamEnd);
   }

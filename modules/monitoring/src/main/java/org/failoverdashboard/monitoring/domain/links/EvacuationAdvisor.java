@@ -56,7 +56,10 @@ public record EvacuationAdvisor(
         cluster.others().stream().filter(it -> isHealthy(cluster, it, region)).toList();
     // With fewer nodes outside the region, commits would still wait for a standby inside it.
     return healthy.size() > cluster.primary().map(CommitSampler::requiredStandbys).orElse(0)
-            && healthy.stream().anyMatch(it -> it.node().promotion().mayBecomePrimary())
+            && healthy.stream()
+                .anyMatch(it ->
+                    it.node().promotion().mayBecomePrimary()
+                        && !cluster.cluster().needsApproval(it.node()))
         ? Verdict.HELPS
         : Verdict.NO_DESTINATION;
   }

@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.failoverdashboard.regions.api.policy.OtherDomains;
 import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,6 +128,13 @@ public record Cluster(
                 .flatMap(this::node)
                 .filter(it -> !it.failureDomain().equals(node.failureDomain()))
                 .isPresent());
+  }
+
+  /** Whether a promotion needs approval anywhere, or commits wait for another failure domain. */
+  public boolean distinguishesSites() {
+    return policy.otherDomains() == OtherDomains.MANUAL
+        || policy.synchronousGoal() == SynchronousGoal.DOMAIN
+        || nodes.stream().anyMatch(node -> node.promotion().isManual());
   }
 
   /** Nodes in regions that the policy prefers to the primary's, the most preferred first. */

@@ -13,6 +13,7 @@ import org.failoverdashboard.monitoring.api.observations.TimelineProof;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.PolicyField;
 
 /** Disables one safety mechanism, to verify that the simulation detects the resulting violation. */
 public enum DisabledSafeguard {
@@ -42,6 +43,8 @@ public enum DisabledSafeguard {
   /** A failover may follow another at once. */
   COOL_DOWN_IGNORED(cluster -> cluster.with(Policies.withoutCoolDown(cluster.policy()))),
   NEVER_PROMOTE_IGNORED(cluster -> withNodes(cluster, node -> node.with(Promotion.ALLOWED))),
+  OTHER_DOMAINS_IGNORED(
+      cluster -> cluster.with(cluster.policy().with(PolicyField.OTHER_DOMAINS, "automatic"))),
   MAINTENANCE_IGNORED(cluster -> withNodes(cluster, node -> node.withMaintenance(false))),
   /** However much of the fleet goes dark at once. */
   CIRCUIT_BREAKER_IGNORED,

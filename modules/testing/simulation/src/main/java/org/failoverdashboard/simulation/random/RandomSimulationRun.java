@@ -98,7 +98,8 @@ public final class RandomSimulationRun {
 
   private <T> T run(Function<SimulationRun, T> result) {
     SimulationRunSpec spec =
-        managed ? RandomSpec.drawManaged(seed, random) : RandomSpec.draw(seed, random);
+        RandomSpec.withApprovals(
+            managed ? RandomSpec.drawManaged(seed, random) : RandomSpec.draw(seed, random));
     try (SimulationRun simulationRun = new SimulationRun(spec, disabledSafeguard)) {
       if (managed) {
         planMembershipChanges(simulationRun, spec);

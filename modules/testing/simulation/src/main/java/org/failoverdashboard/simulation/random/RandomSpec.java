@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -56,6 +57,36 @@ final class RandomSpec {
     return random.nextInt(6) == 0
         ? spec.with(name + "-" + nodeCount, random.nextBoolean(), Promotion.NEVER)
         : spec;
+  }
+
+  /** In a third of the seeds, some standbys need approval. The other draws stay as they are. */
+  static SimulationRunSpec withApprovals(SimulationRunSpec spec) {
+    SplittableRandom random = new SplittableRandom(spec.seed() ^ 0x517e5);
+    return random.nextInt(3) > 0
+        ? spec
+        : new SimulationRunSpec(
+            spec.seed(),
+            spec.clusters().stream().map(it -> withApprovals(it, random)).toList(),
+            spec.instances(),
+            spec.delay(),
+            spec.jitter());
+  }
+
+  private static ClusterSpec withApprovals(ClusterSpec spec, SplittableRandom random) {
+    List<String> names = spec.names();
+    if (random.nextInt(3) == 0) {
+      return spec.with(names.get(random.nextInt(names.size())), false, Promotion.MANUAL);
+    }
+    int atHome = Math.min(2, names.size() - 1);
+    ClusterSpec sites =
+        spec.overSites(
+            IntStream.range(0, names.size())
+                .mapToObj(i -> i < atHome ? "home" : "away")
+                .toArray(String[]::new));
+    Policy policy = sites.cluster().policy();
+    return policy.synchronousGoal() == SynchronousGoal.REGION
+        ? sites.managed(SynchronousGoal.DOMAIN, policy.onNoStandby())
+        : sites;
   }
 
   static int pick(SplittableRandom random, int... values) {

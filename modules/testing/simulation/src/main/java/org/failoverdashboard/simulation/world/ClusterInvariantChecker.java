@@ -11,6 +11,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.OtherDomains;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.WalRecord;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,8 @@ final class ClusterInvariantChecker {
 
   private long promotedInTerm;
   private boolean inSwitchover;
+  private final Set<String> namedTargets = new HashSet<>();
+  private @Nullable PreFailoverTopology claimed;
   private boolean faultInjected;
   private boolean changedManually;
   private boolean refusalReported;
@@ -172,6 +175,7 @@ final class ClusterInvariantChecker {
           "one-failover", "term " + newTerm + " began before the last had ended");
     }
     inSwitchover = rule.equals(SWITCHOVER_RULE);
+    claimed = preFailoverTopology;
     if (rule.isBlank()) {
       throw new InvariantViolation("rule-named", "term " + newTerm + " has no rule");
     }
@@ -265,6 +269,29 @@ final class ClusterInvariantChecker {
     }
   }
 
+  void onTargetNamed(String node) {
+    namedTargets.add(node);
+  }
+
+  /** Judges by the recorded inventory and the operator's requests, not by the product's rule. */
+  private void requireApproval(Node node) {
+    if (claimed == null) {
+      return;
+    }
+    boolean leavesDomain =
+        spec.cluster().policy().otherDomains() == OtherDomains.MANUAL
+            && !spec.cluster()
+                .node(claimed.oldPrimary())
+                .orElseThrow()
+                .failureDomain()
+                .equals(node.failureDomain());
+    boolean approved =
+        namedTargets.contains(node.name()) && (inSwitchover || claimed.request() != null);
+    if ((leavesDomain || node.promotion() == Promotion.MANUAL) && !approved) {
+      throw new InvariantViolation("approval", node.name() + " is promoted without approval");
+    }
+  }
+
   void onPromotionStarted(SimulatedServer server, boolean manual) {
     if (manual) {
       markChangedManually();
@@ -274,6 +301,7 @@ final class ClusterInvariantChecker {
     if (recordedNode(server).promotion() == Promotion.NEVER) {
       throw new InvariantViolation("never-promote", server.name() + " is promoted");
     }
+    requireApproval(recordedNode(server));
     if (server.hasPartialSegment()) {
       throw new InvariantViolation(
           "whole-segment", server.name() + " is promoted while a partial segment hides its WAL");

@@ -85,6 +85,17 @@ public record ClusterSpec(Cluster cluster, SynchronousNames synchronous) {
         node.maintenance());
   }
 
+  /** Returns this cluster with its nodes in these failure domains, and approval between them. */
+  public ClusterSpec overSites(String... domains) {
+    List<Node> nodes =
+        IntStream.range(0, domains.length)
+            .mapToObj(i -> cluster.nodes().get(i).inDomain(domains[i]))
+            .toList();
+    return new ClusterSpec(
+        cluster.with(nodes).with(cluster.policy().with(PolicyField.OTHER_DOMAINS, "manual")),
+        synchronous);
+  }
+
   static Cluster withNodesAndPause(Cluster cluster, List<Node> nodes, boolean paused) {
     return new Cluster(
             cluster.id(),

@@ -338,6 +338,9 @@ public final class SimulationRun
     operationRequested = true;
     ClusterInvariantChecker checker = checkerFor(spec.cluster());
     checker.markFaultInjected();
+    if (target != null) {
+      checker.onTargetNamed(target);
+    }
     if (!overrides.isEmpty()) {
       checker.markChangedManually();
     }
