@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import org.failoverdashboard.client.JsonTrees;
+import org.failoverdashboard.client.setup.SetupOptions.Durability;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.postgres.QuorumStandbyNames;
@@ -64,6 +66,23 @@ record ClusterLayout(String name, JsonNode inventory, List<Member> members) {
   JsonNode inventoryEntry(Member member) {
     return JsonTrees.findByName(inventory.path("nodes"), member.name())
         .orElse(MissingNode.getInstance());
+  }
+
+  String promotion(Member member) {
+    return inventoryEntry(member).path("promotion").asText("allowed");
+  }
+
+  /** Returns the standbys that may become the primary, with or without approval. */
+  List<Member> promotableStandbys() {
+    return membersExcept(primary()).stream().filter(it -> !promotion(it).equals("never")).toList();
+  }
+
+  /** Returns the stored synchronous goal; {@code ASYNC} if there is none. */
+  Durability goal() {
+    String goal = inventory.at("/policy/synchronous_goal").asText("none");
+    return goal.equals("none")
+        ? Durability.ASYNC
+        : Durability.valueOf(goal.toUpperCase(Locale.ROOT));
   }
 
   List<Member> newMembers() {

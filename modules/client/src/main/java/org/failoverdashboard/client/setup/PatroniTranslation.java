@@ -68,18 +68,15 @@ record PatroniTranslation(PatroniCluster patroni) {
 
   /** Fills in the options that the operator has left open. */
   void applyDefaults(SetupOptions options) {
-    JsonNode policy = patroni.layout().inventory().path("policy");
-    boolean alreadySynchronous = !policy.path("synchronous_goal").asText("none").equals("none");
+    Durability storedGoal = patroni.layout().goal();
+    boolean alreadySynchronous = storedGoal != Durability.ASYNC;
     if (patroni.isSynchronous()) {
       if (options.durability == Durability.ASYNC || options.durability == Durability.KEEP) {
         throw ClientException.refused(
-            "Patroni replicates synchronously, so the takeover does too. Use --durability node or region.");
+            "Patroni replicates synchronously, so the takeover does too. Use --durability node, region or domain.");
       }
       if (options.durability == null) {
-        options.durability =
-            policy.path("synchronous_goal").asText().equals("region")
-                ? Durability.REGION
-                : Durability.NODE;
+        options.durability = alreadySynchronous ? storedGoal : Durability.NODE;
       }
       if (options.onNoStandby == null && !alreadySynchronous) {
         options.onNoStandby = patroni.isStrict() ? NoStandbyAction.BLOCK : NoStandbyAction.CONTINUE;
@@ -119,7 +116,9 @@ record PatroniTranslation(PatroniCluster patroni) {
     if (patroni.isSynchronous()) {
       lines.add(
           "synchronous_mode: commits wait for any one promotable standby"
-              + (options.durability == Durability.REGION ? " in another region" : ""));
+              + (options.durability != null && options.durability.isRemote()
+                  ? " in another " + options.durability.place()
+                  : ""));
       if (options.onNoStandby != null) {
         lines.add(
             "synchronous_mode_strict is %s: on_no_standby becomes %s"

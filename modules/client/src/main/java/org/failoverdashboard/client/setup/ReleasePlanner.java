@@ -151,7 +151,8 @@ public final class ReleasePlanner {
   private ReleasePlan planRetirement(String name) {
     Member node =
         cluster.members().stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow();
-    ReleaseRules.requireRetirable(cluster, node);
+    FailureDomains domains = FailureDomains.inInventory(api.get("/inventory"));
+    ReleaseRules.requireRetirable(cluster, node, domains);
     requireIdle();
     addStep(
         "Put " + name + " in maintenance",
@@ -167,9 +168,10 @@ public final class ReleasePlanner {
           "Let commits continue without a standby",
           () -> api.update(path("policy"), JsonTrees.object().put("on_no_standby", "continue")));
     }
-    if (ReleaseRules.endsRegionGoal(cluster, node)) {
+    if (ReleaseRules.endsRemoteGoal(cluster, node, domains)) {
       addStep(
-          "Set synchronous_goal to node, because no standby remains in another region",
+          "Set synchronous_goal to node, because no standby remains in another "
+              + cluster.goal().place(),
           () -> api.update(path("policy"), JsonTrees.object().put("synchronous_goal", "node")));
     }
     planHostAccess(List.of(node));

@@ -1,10 +1,11 @@
 package org.failoverdashboard.client.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
+import org.failoverdashboard.client.setup.SetupOptions.Durability;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
@@ -24,7 +25,7 @@ final class ReleaseRules {
     }
   }
 
-  static void requireRetirable(ClusterLayout cluster, Member node) {
+  static void requireRetirable(ClusterLayout cluster, Member node, FailureDomains domains) {
     if (node.equals(cluster.primary())) {
       throw ClientException.refused(
           node.name()
@@ -55,7 +56,7 @@ final class ReleaseRules {
     }
     if (isStreaming(node)
         && !cluster.inventory().at("/policy/on_no_standby").asText().equals("continue")
-        && eligibleStandbys(cluster, node).stream().noneMatch(ReleaseRules::isStreaming)) {
+        && eligibleStandbys(cluster, node, domains).stream().noneMatch(ReleaseRules::isStreaming)) {
       throw ClientException.refused(
           "Commits would block without %s, because no other eligible standby is streaming. Repair or retire those standbys first."
               .formatted(node.name()));
@@ -71,45 +72,42 @@ final class ReleaseRules {
   }
 
   static boolean isSynchronous(ClusterLayout cluster) {
-    return !cluster.inventory().at("/policy/synchronous_goal").asText("none").equals("none")
+    return cluster.goal() != Durability.ASYNC
         || ManagedStandbyNames.isManaged(
             cluster.primary().report().value("synchronous_standby_names"));
   }
 
   static boolean endsSynchronousReplication(ClusterLayout cluster, Member retired) {
-    return isSynchronous(cluster) && eligibleStandbys(cluster, retired).isEmpty();
+    return isSynchronous(cluster) && remainingStandbys(cluster, retired).isEmpty();
   }
 
-  /**
-   * Whether the node is the last promotable one outside the primary's region, and others remain.
-   */
-  static boolean endsRegionGoal(ClusterLayout cluster, Member retired) {
-    JsonNode region = cluster.inventoryEntry(cluster.primary()).path("region");
-    Predicate<Member> remote = it -> !cluster.inventoryEntry(it).path("region").equals(region);
-    List<Member> remaining = eligibleStandbys(cluster, retired);
-    return cluster.inventory().at("/policy/synchronous_goal").asText().equals("region")
+  /** Whether the node is the last one that meets the goal region or domain, and others remain. */
+  static boolean endsRemoteGoal(ClusterLayout cluster, Member retired, FailureDomains domains) {
+    Predicate<Member> remote = meetsRemoteGoal(cluster, domains);
+    List<Member> remaining = remainingStandbys(cluster, retired);
+    return cluster.promotableStandbys().contains(retired)
         && remote.test(retired)
-        && !cluster.inventoryEntry(retired).path("promotion").asText().equals("never")
         && !remaining.isEmpty()
         && remaining.stream().noneMatch(remote);
   }
 
-  private static List<Member> eligibleStandbys(ClusterLayout cluster, Member retired) {
-    List<Member> promotable =
-        cluster.membersExcept(retired).stream()
-            .filter(it ->
-                !it.equals(cluster.primary())
-                    && !cluster.inventoryEntry(it).path("promotion").asText().equals("never"))
-            .toList();
-    JsonNode region = cluster.inventoryEntry(cluster.primary()).path("region");
-    List<Member> remote =
-        promotable.stream()
-            .filter(it -> !cluster.inventoryEntry(it).path("region").equals(region))
-            .toList();
-    return cluster.inventory().at("/policy/synchronous_goal").asText().equals("region")
-            && !remote.isEmpty()
-        ? remote
-        : promotable;
+  private static List<Member> eligibleStandbys(
+      ClusterLayout cluster, Member retired, FailureDomains domains) {
+    List<Member> remaining = remainingStandbys(cluster, retired);
+    List<Member> remote = remaining.stream().filter(meetsRemoteGoal(cluster, domains)).toList();
+    return remote.isEmpty() ? remaining : remote;
+  }
+
+  private static List<Member> remainingStandbys(ClusterLayout cluster, Member retired) {
+    return cluster.promotableStandbys().stream().filter(it -> !it.equals(retired)).toList();
+  }
+
+  private static Predicate<Member> meetsRemoteGoal(ClusterLayout cluster, FailureDomains domains) {
+    Function<Member, String> region = it -> cluster.inventoryEntry(it).path("region").asText();
+    Function<Member, String> place =
+        cluster.goal() == Durability.DOMAIN ? region.andThen(domains::of) : region;
+    return it ->
+        cluster.goal().isRemote() && !place.apply(it).equals(place.apply(cluster.primary()));
   }
 
   static boolean isStreaming(Member member) {

@@ -9,10 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.common.text.UnicodeText;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
+import org.failoverdashboard.regions.api.policy.OtherDomains;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,10 +23,24 @@ import picocli.CommandLine.Parameters;
 /** The command line of {@code failover setup}. Each question has an option. */
 public final class SetupOptions {
   enum Durability {
+    DOMAIN,
     REGION,
     NODE,
     ASYNC,
-    KEEP
+    KEEP;
+
+    /** Whether the confirming standby must be in another {@link #place} than the primary. */
+    boolean isRemote() {
+      return this == DOMAIN || this == REGION;
+    }
+
+    String place() {
+      return this == DOMAIN ? "failure domain" : "region";
+    }
+
+    String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
   enum PatroniMode {
@@ -59,10 +75,23 @@ public final class SetupOptions {
   Map<String, String> regions = new HashMap<>();
 
   @Option(
+      names = "--failure-domains",
+      paramLabel = "REGION=DOMAIN",
+      split = ",",
+      description = "Group regions that can fail together. By default, each is its own.")
+  Map<String, String> failureDomains = new TreeMap<>();
+
+  @Option(
+      names = "--other-domains",
+      paramLabel = "automatic|manual",
+      description = "manual: a failover to another failure domain needs approval.")
+  @Nullable OtherDomains otherDomains;
+
+  @Option(
       names = "--durability",
       paramLabel = "GOAL",
       description =
-          "region or node: commits survive its loss. async: commits do not wait. keep: no change.")
+          "domain, region or node: commits survive its loss. async: commits do not wait. keep: no change.")
   @Nullable Durability durability;
 
   @Option(
@@ -164,6 +193,10 @@ public final class SetupOptions {
     if (!user.matches("[a-z_][a-z0-9_]{0,62}")) {
       throw ClientException.usage(
           "--user must consist of lower-case letters, digits and underscores.");
+    }
+    if (failureDomains.values().stream().anyMatch(String::isBlank)) {
+      throw ClientException.usage(
+          "--failure-domains needs a name for each region, such as rack1=dc1,rack2=dc1.");
     }
     for (String address : dashboardAddresses) {
       if (!DashboardAddresses.isValid(address)) {

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +24,7 @@ import org.failoverdashboard.client.setup.SetupOptions.Durability;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.regions.api.edits.CloudRegions;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
+import org.failoverdashboard.regions.api.policy.OtherDomains;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +87,16 @@ public final class SetupPlanner {
     SetupAccounts accounts = new SetupAccounts(cluster, options.user, options.passwords());
     warnings.addAll(accounts.warnings);
     Map<String, String> regionsByNode = questions.askRegions(cluster, proposedNames);
+    FailureDomains storedDomains = FailureDomains.inInventory(api.get("/inventory"));
+    Sites sites = new Sites(cluster, regionsByNode, storedDomains.with(options.failureDomains));
+    boolean firstSetup = registration.hostAccess(cluster.primary()).isEmpty();
+    boolean layoutIsNew = firstSetup || !cluster.newMembers().isEmpty();
+    OtherDomains otherDomains =
+        takeover == null || takeover.takesOver()
+            ? questions.askOtherDomains(sites, layoutIsNew)
+            : null;
+    boolean onApproval =
+        otherDomains == null ? sites.needsApproval() : otherDomains == OtherDomains.MANUAL;
     Durability durability = questions.askDurability(cluster);
     HostConfiguration configuration =
         new HostConfiguration(
@@ -94,7 +104,7 @@ public final class SetupPlanner {
             accounts,
             dashboardAddresses(),
             registration.publicKey(),
-            isSynchronous(durability));
+            resultingGoal(durability) != Durability.ASYNC);
 
     planHosts(
         takeover == null
@@ -106,17 +116,19 @@ public final class SetupPlanner {
           "Monitor " + ClusterLayout.names(cluster.newMembers()),
           () -> registration.addNodes(accounts.monitoring, regionsByNode));
     }
-    boolean firstSetup = registration.hostAccess(cluster.primary()).isEmpty();
+    planFailureDomains(storedDomains, regionsByNode.values());
     if (takeover == null) {
       planHostAccess();
+      planOtherDomains(sites, otherDomains, durability, layoutIsNew);
       planPolicy(durability, firstSetup);
       planJobs(jobs);
-      planSynchronousReplication(durability, regionsByNode);
+      planSynchronousReplication(durability, sites, onApproval);
     } else if (takeover.takesOver()) {
       steps.addAll(takeover.steps(routeSteps.apply(cluster.name())));
       planHosts(it -> configuration.buildScript(it, true));
       planHostAccess();
-      planSynchronousReplication(durability, regionsByNode);
+      planSynchronousReplication(durability, sites, onApproval);
+      planOtherDomains(sites, otherDomains, durability, layoutIsNew);
       planPolicy(durability, true);
       steps.add(takeover.lastStep());
       planJobs(jobs);
@@ -146,12 +158,11 @@ public final class SetupPlanner {
         takeover == null ? null : takeover.assess());
   }
 
-  /** Whether commits will wait for a standby. */
-  private boolean isSynchronous(Durability durability) {
-    String currentGoal = cluster.inventory().path("policy").path("synchronous_goal").asText("none");
-    return durability == Durability.KEEP
-        ? !currentGoal.equals("none") || cluster.hasOwnStandbyNames()
-        : durability != Durability.ASYNC;
+  /** Returns the goal in effect after setup; {@code KEEP} for a list that a user maintains. */
+  private Durability resultingGoal(Durability durability) {
+    return durability != Durability.KEEP || cluster.hasOwnStandbyNames()
+        ? durability
+        : cluster.goal();
   }
 
   /** Keeps the addresses of earlier runs, which may belong to other instances. */
@@ -204,6 +215,51 @@ public final class SetupPlanner {
                     "/regions",
                     JsonTrees.object().put("code", code).put("latitude", 0).put("longitude", 0)));
       }
+    }
+  }
+
+  /** Comes after the nodes, because a cloud region is created with its first node. */
+  private void planFailureDomains(FailureDomains stored, Collection<String> regions) {
+    options.failureDomains.forEach((region, domain) -> {
+      if (!regions.contains(region) && !stored.byRegion().containsKey(region)) {
+        throw ClientException.usage(
+            "--failure-domains names the unknown region %s. The nodes are in %s."
+                .formatted(region, String.join(", ", new TreeSet<>(regions))));
+      }
+      if (!stored.of(region).equals(domain)) {
+        addStep(
+            "Put the region %s into the failure domain %s, for all clusters"
+                .formatted(region, domain),
+            () ->
+                api.update(
+                    ApiClient.path("regions", region),
+                    JsonTrees.object().put("failure_domain", domain)));
+      }
+    });
+  }
+
+  /** Comes before automatic failover is turned on, which could otherwise leave the site. */
+  private void planOtherDomains(
+      Sites sites, @Nullable OtherDomains choice, Durability durability, boolean layoutIsNew) {
+    if (choice == null) {
+      if (layoutIsNew && sites.isTwoDataCenters() && !sites.needsApproval()) {
+        warnings.add(
+            sites.describeLayout()
+                + ". A crash can move the primary to the other site. To require approval for that, use --other-domains manual.");
+      }
+      return;
+    }
+    boolean manual = choice == OtherDomains.MANUAL;
+    if (manual != sites.needsApproval()) {
+      steps.add(
+          new PlanStep(
+              manual
+                  ? "Fail over automatically within a site, and on approval across sites"
+                  : "Let a failover move the primary to another site without approval",
+              manual ? sites.describeApproval(resultingGoal(durability)) : List.of(),
+              () ->
+                  registration.updatePolicy(
+                      JsonTrees.object().put("other_domains", choice.word()))));
     }
   }
 
@@ -361,10 +417,8 @@ public final class SetupPlanner {
     }
   }
 
-  private void planSynchronousReplication(
-      Durability durability, Map<String, String> regionsByNode) {
+  private void planSynchronousReplication(Durability durability, Sites sites, boolean onApproval) {
     JsonNode policy = cluster.inventory().path("policy");
-    String currentGoal = policy.path("synchronous_goal").asText("none");
     if (durability == Durability.KEEP) {
       return;
     }
@@ -373,7 +427,7 @@ public final class SetupPlanner {
           "The primary has your own synchronous_standby_names. Use --durability keep, or reset that setting on every node.");
     }
     if (durability == Durability.ASYNC) {
-      if (!currentGoal.equals("none")) {
+      if (cluster.goal() != Durability.ASYNC) {
         throw ClientException.refused(
             "Synchronous replication is on. Turn it off first, with 'failover add "
                 + cluster.primary().address()
@@ -385,35 +439,25 @@ public final class SetupPlanner {
       throw ClientException.refused(
           "Synchronous replication needs a standby, and none is streaming. Omit --durability, then add one with --standby-of.");
     }
-    String goal = durability.name().toLowerCase(Locale.ROOT);
     NoStandbyAction requestedAction = options.onNoStandby;
-    if (goal.equals(currentGoal)
+    if (durability == cluster.goal()
         && (requestedAction == null
             || requestedAction.word().equals(policy.path("on_no_standby").asText()))) {
       return;
     }
-    long regionCount =
-        cluster.members().stream()
-            .filter(it ->
-                it.equals(cluster.primary())
-                    || !cluster.inventoryEntry(it).path("promotion").asText().equals("never"))
-            .map(it -> regionsByNode.getOrDefault(it.name(), ""))
-            .distinct()
-            .count();
-    NoStandbyAction action =
-        questions.askNoStandbyAction(durability, cluster.members().size(), regionCount);
+    NoStandbyAction action = questions.askNoStandbyAction(durability, sites, onApproval);
     if (action == NoStandbyAction.BLOCK && cluster.members().size() == 2) {
       warnings.add(
           "With one standby and --on-no-standby block, a promoted node cannot commit. The cluster will be 'not ready' with an open alert, and switchovers are refused. Use continue, or add a standby.");
     }
     addStep(
         "Make commits wait for a standby"
-            + (durability == Durability.REGION ? " in another region" : "")
+            + (durability.isRemote() ? " in another " + durability.place() : "")
             + (action == null ? "" : "; without one, they " + action.word())
-            + (action == NoStandbyAction.CONTINUE && durability == Durability.REGION
-                ? " in one region"
+            + (action == NoStandbyAction.CONTINUE && durability.isRemote()
+                ? " in one " + durability.place()
                 : ""),
-        () -> registration.enableSynchronousReplication(goal, action));
+        () -> registration.enableSynchronousReplication(durability.word(), action));
   }
 
   private void addJob(String title, Runnable job) {

@@ -14,6 +14,7 @@ import org.failoverdashboard.client.Terminal;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.client.setup.SetupOptions.Durability;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
+import org.failoverdashboard.regions.api.policy.OtherDomains;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +111,29 @@ record SetupQuestions(SetupOptions options, Terminal terminal, boolean attended)
             "Use an http or https URL.");
   }
 
+  /**
+   * Returns null to keep the policy.
+   *
+   * @param layoutIsNew whether this is the first setup, or adds a node
+   */
+  @Nullable OtherDomains askOtherDomains(Sites sites, boolean layoutIsNew) {
+    if (options.otherDomains != null
+        || !(attended && layoutIsNew && sites.isTwoDataCenters() && !sites.needsApproval())) {
+      return options.otherDomains;
+    }
+    return OtherDomains.valueOf(
+        askChoice(
+            sites.describeLayout()
+                + """
+                .
+                  manual     Failover is automatic within a site. A move to the other site waits for your approval.
+                  automatic  Any standby can be promoted, so a crash can move the primary to the other site.
+                Failover across sites\
+                """,
+            "--other-domains",
+            "manual|automatic"));
+  }
+
   Durability askDurability(ClusterLayout cluster) {
     if (options.durability != null) {
       return options.durability;
@@ -117,40 +141,51 @@ record SetupQuestions(SetupOptions options, Terminal terminal, boolean attended)
     if (options.check
         || cluster.members().size() == 1
         || cluster.inventory().at("/policy/max_loss_bytes").asLong() > 0
-        || !cluster.inventory().at("/policy/synchronous_goal").asText("none").equals("none")
+        || cluster.goal() != Durability.ASYNC
         || cluster.hasOwnStandbyNames()) {
       return Durability.KEEP;
     }
     return Durability.valueOf(
         askChoice(
             """
+              domain  Commits wait for a standby in another failure domain, and survive the loss of a site.
               region  Commits wait for a standby in another region, and survive the loss of a region.
-              node    Commits wait for any standby, and survive the loss of a host.
+              node    Commits wait for the nearest standby, and survive the loss of a host.
               async   Commits do not wait. A failover can lose some, and a lost host needs an operator.
             Durability goal\
             """,
             "--durability",
-            "region|node|async"));
+            "domain|region|node|async"));
   }
 
-  /** Returns null if one failure cannot leave the goal unmet, so that the default applies. */
-  @Nullable NoStandbyAction askNoStandbyAction(
-      Durability durability, int nodeCount, long regionCount) {
-    if (durability == Durability.REGION && regionCount == 1) {
+  /**
+   * Returns null if one failure cannot leave the goal unmet, so that the default applies.
+   *
+   * @param onApproval whether a failover to another site needs approval
+   */
+  @Nullable NoStandbyAction askNoStandbyAction(Durability goal, Sites sites, boolean onApproval) {
+    if (goal.isRemote() && sites.count(goal) == 1) {
       throw ClientException.refused(
-          "--durability region needs a promotable standby in another region. Name it with --regions, or use --durability node.");
+          "--durability %s needs a promotable standby in another %s. Name it with --regions, or use --durability node."
+              .formatted(goal.word(), goal.place()));
     }
-    boolean oneOtherRegion = durability == Durability.REGION && regionCount == 2;
-    if (options.onNoStandby != null || (nodeCount > 2 && !oneOtherRegion)) {
+    if (options.onNoStandby != null) {
       return options.onNoStandby;
     }
-    return NoStandbyAction.valueOf(
-        askChoice(
-            nodeCount == 2
-                ? "Should commits block or continue while the only standby is down"
-                : "Should commits block, or continue in one region, while the other region is unreachable",
-            "--on-no-standby",
-            "block|continue"));
+    String question;
+    if (sites.cluster().members().size() == 2) {
+      question = "Should commits block or continue while the only standby is down";
+    } else if (goal.isRemote() && sites.count(goal) == 2) {
+      question =
+          "Should commits block, or continue in one %1$s, while the other %1$s is unreachable"
+              .formatted(goal.place());
+    } else if (onApproval && sites.leavesOneNode()) {
+      question =
+          "The other site has one node. After a failover to it, should commits block or continue until a standby returns";
+    } else {
+      return null;
+    }
+    return NoStandbyAction.valueOf(askChoice(question, "--on-no-standby", "block|continue"));
   }
 
   boolean askRestart() {

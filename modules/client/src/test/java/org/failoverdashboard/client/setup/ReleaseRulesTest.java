@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.common.network.HostPort;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReleaseRulesTest {
   private static final String STANDBY = "in_recovery\tt\nprimary_conninfo\thost=db1\n";
@@ -33,14 +36,35 @@ class ReleaseRulesTest {
         "orders", inventory, Stream.concat(Stream.of(primary), Stream.of(standbys)).toList());
   }
 
+  private static void requireRetirable(ClusterLayout cluster, Member node) {
+    ReleaseRules.requireRetirable(cluster, node, new FailureDomains(Map.of()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "domain, rack1 rack2 dc2, true",
+    "region, rack1 rack2 dc2, false",
+    "region, rack1 rack1 dc2, true",
+    "domain, rack1 dc3 dc2, false",
+    "domain, rack1 rack1 dc2:never, false",
+    "node, rack1 rack1 dc2, false"
+  })
+  void retiringTheLastRemoteStandbyEndsItsGoal(String goal, String nodes, boolean ends) {
+    Sites sites = TestSites.of(nodes, JsonTrees.object().put("synchronous_goal", goal));
+    ClusterLayout cluster = sites.cluster();
+
+    assertThat(ReleaseRules.endsRemoteGoal(cluster, cluster.members().getLast(), sites.domains()))
+        .isEqualTo(ends);
+  }
+
   @Test
   void refusesToRetireAnUpstreamServer() {
     ClusterLayout cluster =
         cluster("block", standby, member("db3", STREAMING.replace("db1", "db2")));
 
-    assertThatThrownBy(() -> ReleaseRules.requireRetirable(cluster, primary))
+    assertThatThrownBy(() -> requireRetirable(cluster, primary))
         .hasMessageContaining("is the primary");
-    assertThatThrownBy(() -> ReleaseRules.requireRetirable(cluster, standby))
+    assertThatThrownBy(() -> requireRetirable(cluster, standby))
         .hasMessageContaining("db3 streams from db2");
   }
 
@@ -48,12 +72,11 @@ class ReleaseRulesTest {
   void refusesOnlyARetirementThatWouldBlockCommits() {
     Member dead = member("db3", "");
 
-    assertThatThrownBy(
-            () -> ReleaseRules.requireRetirable(cluster("block", standby, dead), standby))
+    assertThatThrownBy(() -> requireRetirable(cluster("block", standby, dead), standby))
         .hasMessageContaining("Commits would block");
-    assertThatCode(() -> ReleaseRules.requireRetirable(cluster("continue", standby, dead), standby))
+    assertThatCode(() -> requireRetirable(cluster("continue", standby, dead), standby))
         .doesNotThrowAnyException();
-    assertThatCode(() -> ReleaseRules.requireRetirable(cluster("block", standby, dead), dead))
+    assertThatCode(() -> requireRetirable(cluster("block", standby, dead), dead))
         .doesNotThrowAnyException();
   }
 
