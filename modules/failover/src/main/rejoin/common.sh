@@ -19,7 +19,7 @@ first_error() {
 settings=${FAILOVER_REJOIN_CONF:-/etc/failover-rejoin.conf}
 # shellcheck source=/dev/null
 [ ! -e "$settings" ] || . "$settings"
-for name in SAVE_DAYS REPORT_ROWS REPORT_SECONDS RESTORE_SECONDS RESTORE_STALL_SECONDS STOP_SECONDS GUARD_SECONDS; do
+for name in SAVE_DAYS REPORT_ROWS REPORT_SECONDS RESTORE_SECONDS RESTORE_STALL_SECONDS STOP_SECONDS LOCK_SECONDS GUARD_SECONDS; do
   [[ ${!name} =~ ^(0|[1-9][0-9]{0,8})$ ]] || fail "$name in $settings must be a whole number, but is '${!name}'."
 done
 user_id=$(id -u)

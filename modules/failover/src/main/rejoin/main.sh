@@ -55,7 +55,7 @@ await_stop_request() {
   flock -u 9
   say 'ready to stop'
   { read -r -t 600 -u 7 request && [ "$request" = stop ]; } || fail 'the switchover did not request the stop.'
-  flock -n 9 || fail "another rejoin.sh is running on $DATA."
+  take_lock
   trap clean_up EXIT
   require_quiesced
 }

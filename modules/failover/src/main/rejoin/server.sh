@@ -65,8 +65,11 @@ find_server() {
 lock_data() {
   as_postgres touch "$state.lock" || fail "$owner cannot write to its home directory '$home'."
   exec 9<"$state.lock" # the server must not inherit this descriptor
-  flock -n 9 || fail "another rejoin.sh is running on $DATA."
+  take_lock
 }
+
+# A server streams before the command that started it returns. The next command can therefore arrive too early.
+take_lock() { flock -w "$LOCK_SECONDS" 9 || fail "another rejoin.sh is running on $DATA, and did not end within $LOCK_SECONDS s."; }
 
 postmaster_pid() { head -n 1 "$DATA/postmaster.pid" 2>/dev/null; }
 

@@ -22,6 +22,7 @@ RESTORE_SECONDS=7200                    # time limit for the restore and its WAL
 RESTORE_STALL_SECONDS=300               # time limit for a restored server to get its next WAL segment
 ARCHIVE_SECONDS=60                      # time limit for archiving the remaining WAL before the rejoin
 STOP_SECONDS=180                        # time limit for a fast shutdown, after which an immediate one follows
+LOCK_SECONDS=20                         # how long to wait for another rejoin or restart of this server to end
 HOME_DIRECTORY=                         # replaces ~postgres for this script's lock, state and saved files
 SAVE_DIRECTORY=                         # for the diverged WAL and the server log; defaults to ~postgres/rejoin-saved
 SAVE_DAYS=30                            # after this many days, a later rejoin deletes saved data, unless it may hold lost commits

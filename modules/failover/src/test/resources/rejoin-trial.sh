@@ -291,6 +291,7 @@ if [ "$layout" = disks ]; then # each has its own again, and the old data theirs
   }
 fi
 flock -n "$lock" true # the server does not hold it
+echo LOCK_SECONDS=1 >>"$FAILOVER_REJOIN_CONF"
 ! flock "$lock" "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/second" 2>&1 || exit 1
 grep 'another rejoin.sh is running on' "$here/second"
 [ "$layout $way" != 'plain rewind' ] || [ "$(sort -u "$here/units")" = $'start postgresql\nstop postgresql' ]
