@@ -118,7 +118,7 @@ archive_command, or discard the file by deleting its .ready file in pg_wal/archi
 # Records that this former primary has left no gap in the archive. Failover Dashboard reads the line from the output.
 confirm_archive() {
   local file end
-  if is_standby || [ -z "$fork" ]; then return; fi
+  if is_standby || [[ -e $DATA/standby.signal || -z $fork ]]; then return; fi # a standby marks all streamed WAL as archived
   end=$(lsn "$(cat "$saved_link/diverged-at" 2>/dev/null || format_lsn "$fork")")
   for file in "$DATA/pg_wal/$(printf %08X "$(own_timeline)")"*; do
     file=${file##*/}

@@ -21,8 +21,15 @@ without_lines() { grep -vxF -e "$1" || [ $? = 1 ]; }
 # The line is recorded first, so that the next run removes it if this one is killed.
 add_temporary_setting() { write_file "$state.temporary" "$1" && edit_settings append_line "$1"; }
 
+# Single-user mode rejects standby.signal. Only a server reads hba_file, so the missing file keeps one from starting as
+# a primary, even if this script is killed. remove_temporary_settings undoes both.
+set_standby_signal_aside() {
+  add_temporary_setting "hba_file = '/rejoin.sh was interrupted/run it again'" && as_postgres mv "$DATA"/standby.signal{,.aside}
+}
+
 remove_temporary_settings() {
   local lines
+  [ ! -e "$DATA/standby.signal.aside" ] || { as_postgres mv "$DATA"/standby.signal{.aside,} && "${flush[@]}" "$DATA"; } || return
   lines=$(echo "$keep_all_wal"; cat "$state.temporary" 2>/dev/null || true)
   if grep -qsxF -e "$lines" "$DATA/postgresql.auto.conf"; then
     edit_settings without_lines "$lines" || return

@@ -6,6 +6,14 @@ inherited=() # the files that this node lacked, and got from the copy
 # Prints the path of a tablespace on the source. Without the REWIND user, that must be the local path.
 source_location() { sed -n "s,^$1|,,p" <<<"$tablespaces" | grep . || readlink "$DATA/$1"; }
 
+# Estimates the size from the local data, if there is any. Failover Dashboard reads this sentence from the output.
+describe_copy() {
+  local link total=0 size=''
+  for link in "${!places[@]}"; do total=$((total + $(copy_kilobytes "$link"))); done
+  ((total < 1024)) || size=" of about $((total >> 10)) MB"
+  echo "A base backup$size is required"
+}
+
 base_backup() {
   local link location options=(-D "$DATA/.rejoin-new" -c fast -X stream) output
   for link in "${!places[@]}"; do

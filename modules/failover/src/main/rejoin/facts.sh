@@ -99,7 +99,11 @@ set_early_divergence() { set_conflict "$DATA diverged at $(format_lsn "$diverged
 
 set_not_comparable() {
   require_absent_from_archive "$requested_file"
-  set_conflict 'one of the servers lacks WAL from before the timeline fork, so their histories cannot be compared'
+  if [ "$(source_has_wal "$(wal_name "$their_timelines" $((fork / segment_size)))")" = f ]; then
+    set_conflict "$primary has written $(((source_position - fork) >> 20)) MB of WAL since the timeline fork, and has removed the start of it"
+  else
+    set_conflict 'one of the servers lacks WAL from before the timeline fork, so their histories cannot be compared'
+  fi
 }
 
 # Two servers share a timeline ID if both were promoted, or if one started without standby.signal. pg_rewind compares
@@ -178,7 +182,9 @@ examine_history() {
 
 logs_hints() {
   [ "$(control 'Data page checksum version')" != 0 ] && return
-  if [ -n "$periodic" ]; then [ "$(configured wal_log_hints)" = on ]; else [ "$(control 'wal_log_hints setting')" = on ]; fi
+  [[ -n $periodic || $(control 'wal_log_hints setting') == on ]] || return
+  # A standby's control file shows the primary's setting. Without its own, it changes hint bits that no WAL mentions.
+  [[ -z $periodic && ! -e $DATA/standby.signal ]] || [ "$(configured wal_log_hints)" = on ]
 }
 
 # Finds what would stop a rewind or a copy halfway.

@@ -38,6 +38,7 @@ print_plan() {
   examine_servers
   plan_rejoin
   say "action: $action, because $reason"
+  [ "$action" != copy ] || say "$(describe_copy)"
   [[ $action != copy || $old_data != unique ]] || say 'the previous data, or its diverged WAL, would be kept'
   [[ ! $action =~ ^(refuse|wait)$ ]]
 }
@@ -150,6 +151,7 @@ preserve_wal() {
   if is data usable && ! is_unstarted_copy; then
     withhold_abandoned_wal
     [[ -z $fork || -e $saved_link ]] || { [ "$action" = follow ] && was_stopped_for_switchover; } || save_diverged
+    if [ "$action" = follow ] && is role standby && read_control && ! is_standby; then plan_rejoin; fi # see is_worth_rewinding
     archive_rest
     if is history diverged; then
       if [ -e "$saved_link/no-rewind" ]; then set_conflict "$(cat "$saved_link/no-rewind")"; else fact[saved]=yes; fi
@@ -206,7 +208,7 @@ rejoin() {
   esac
   case $action in
     refuse | wait) fail "$reason." ;;
-    copy) say "$reason. A base backup is required."; replace_data ;;
+    copy) say "$reason. $(describe_copy)."; replace_data ;;
   esac
   finish
 }

@@ -261,9 +261,24 @@ SQL
 gap() { printf '{"type":"gap","reason":"%s"}\n' "$1"; }
 logged() { "$@" 2>&1 | as_postgres tee -a "$saving/report.log" >/dev/null; }
 
+# A standby that has not replayed its WAL beyond the fork could follow as it is, but the rows in that WAL could never be
+# read again. If they may have been acknowledged, they are worth a rewind, but neither a copy nor a replay delay.
+is_worth_rewinding() {
+  [[ $required == save-diverged && $action == follow && $(configured recovery_min_apply_delay) == 0 ]] && examine_files &&
+    ! has file_obstacle && ! has rewind_obstacle && ! has rewind_delay
+}
+
+# Single-user mode replays all local WAL and writes more. A standby then needs a rewind or a copy, so one that a failed
+# rebuild would start again is left as it is.
+allow_single_user() {
+  [ -e "$DATA/standby.signal" ] || is_standby || return 0
+  ! is request rebuild && { is history 'diverged|conflict' || is_worth_rewinding; } &&
+    (($(lsn "$(control 'Minimum recovery ending location')") <= (last + 1) * segment_size)) && set_standby_signal_aside
+}
+
 report_rows() {
   local oid database room=8000000
-  if is_standby || ! locate_rows || ! logged list_databases; then
+  if ! locate_rows || ! allow_single_user || ! logged list_databases; then
     gap unreadable
     return
   fi
@@ -284,9 +299,9 @@ report_rows() {
 write_report() {
   local segment id end
   id=$(own_timeline)
-  printf '{"type":"begin","version":2,"timeline":%d,"scanned_from":"%s","diverged_at":"%s","directory":"%s","bytes":%d,"days":%d}\n' "$id" \
-    "$(format_lsn $((first * segment_size)))" "$(format_lsn "$diverged")" "$(printf %s "$saved" | sed 's/[\\"]/\\&/g')" \
-    $(($(kilobytes --exclude=work "$saving") << 10)) "$SAVE_DAYS"
+  printf '{"type":"begin","version":2,"timeline":%d,"scanned_from":"%s","diverged_at":"%s","directory":"%s","bytes":%d,"days":%d,"standby":%s}\n' \
+    "$id" "$(format_lsn $((first * segment_size)))" "$(format_lsn "$diverged")" "$(printf %s "$saved" | sed 's/[\\"]/\\&/g')" \
+    $(($(kilobytes --exclude=work "$saving") << 10)) "$SAVE_DAYS" "$([ -e "$DATA/standby.signal" ] && echo true || echo false)"
   for ((segment = first; segment <= last; segment++)); do # pg_waldump reads one timeline only
     as_postgres ln -s "../wal/$(wal_name "$own_timelines" "$segment")" "$saving/work/$(wal_name "$id $no_end" "$segment")"
   done

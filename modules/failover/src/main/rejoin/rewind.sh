@@ -20,7 +20,10 @@ recover_standby() {
 finish_crash_recovery() {
   read_control
   ! is_shut_down || return 0
-  if is_standby && [ -e "$DATA/standby.signal" ]; then recover_standby; else single_user template1 0 -c lc_messages=C </dev/null; fi
+  if is_standby && [ -e "$DATA/standby.signal" ]; then recover_standby; return; fi
+  # The report may have crashed on a standby.
+  { [ ! -e "$DATA/standby.signal" ] || set_standby_signal_aside; } && single_user template1 0 -c lc_messages=C </dev/null &&
+    remove_temporary_settings
 }
 
 stage_links() {
@@ -55,6 +58,23 @@ run_pg_rewind() {
   step_failed pg_rewind "${output:-exit code $status}"
 }
 
+# Recovery starts at the last common checkpoint. pg_rewind deletes local WAL from there that the source has removed, but
+# both servers had the same WAL before the fork. The source then needs only the WAL since the fork, as a slot retains it.
+keep_common_wal() {
+  local start segment file staged=${places[pg_wal]}/.rejoin-new
+  start=$(backup_start "$DATA/.rejoin-new")
+  [ -n "$start" ] || return 0
+  for ((segment = $(lsn "$start") / segment_size; segment < fork / segment_size; segment++)); do
+    file=$(wal_name "$their_timelines" "$segment")
+    # pg_rewind empties a file before it copies it, and the source may have removed it in between.
+    [[ ! -e $staged/$file && $(stat -c %s "$DATA/pg_wal/$file" 2>/dev/null) == "$segment_size" ]] || continue
+    has_segment "$their_timelines" "$segment" || continue
+    as_postgres ln "$DATA/pg_wal/$file" "$staged/$file"
+    as_postgres touch "$staged/archive_status/$file.done"
+  done
+  "${flush[@]}" "$staged"{,/archive_status}
+}
+
 # Sets rewind_obstacle if the output proves that no rewind can succeed, and otherwise rewind_delay.
 step_failed() { # STEP OUTPUT
   local kind=rewind_delay
@@ -77,10 +97,12 @@ rewind() {
     run_pg_rewind
   fi
   if has rewind_obstacle || has rewind_delay; then
+    remove_temporary_settings
     remove_staging
     examine_data
     return
   fi
+  keep_common_wal
   old_data=useless
   install_staged
   fact[data]=usable fact[role]=standby fact[history]=contained

@@ -61,6 +61,7 @@ save_diverged() {
   save_logs || save_failed 'the server log'
   saved=$SAVE_DIRECTORY/diverged-$(date -u +%Y%m%dT%H%M%SZ)-$$
   write_report | as_postgres tee "$saving/report.jsonl" >/dev/null || save_failed 'the report'
+  remove_temporary_settings
   {
     as_postgres rm -rf "$saving/work" && find "$saving" -exec "${flush[@]}" {} + && as_postgres mv "$saving" "$saved" && "${flush[@]}" "$SAVE_DIRECTORY"
   } || save_failed 'the diverged WAL'

@@ -8,6 +8,7 @@ fork=''
 lsn() { [[ $1 =~ ^[0-9A-F]+/[0-9A-F]+$ ]] && echo $((16#${1%/*} << 32 | 16#${1#*/})); }
 format_lsn() { printf '%X/%X' $(($1 >> 32)) $(($1 & 0xFFFFFFFF)); }
 checkpoint_lsn() { lsn "$(control 'Latest checkpoint location')"; }
+backup_start() { as_postgres sed -n 's/^START WAL LOCATION: \([^ ]*\).*/\1/p' "$1/backup_label" 2>/dev/null || true; }
 
 # Prints the local timeline. Until its first checkpoint, a promoted server shows it only in the recovery end location.
 own_timeline() {
@@ -139,7 +140,7 @@ finds_wal() {
   local start segment file needed=''
   [ -z "$(configured restore_command)" ] || return 0
   read_control
-  start=$(as_postgres sed -n 's/^START WAL LOCATION: \([^ ]*\).*/\1/p' "$DATA/backup_label" 2>/dev/null || true)
+  start=$(backup_start "$DATA")
   start=$(lsn "${start:-$(control "Latest checkpoint's REDO location")}")
   for ((segment = start / segment_size; ; segment++)); do
     file=$(wal_name "$their_timelines" "$segment")

@@ -332,4 +332,148 @@ queued_by_successor() {
   [[ -e a/pg_wal/archive_status/$segment.done && ! -s a/pg_wal/archive_status/$segment.done ]]
 }
 
+# Primary a and standby c lose power, with a row that b lacks. They have no archive to restore from.
+lose_site() { # [COMMAND_BEFORE_THE_FAILOVER]
+  configure a "restore_command = ''"
+  add_standby c
+  "${1:-true}"
+  diverge
+  eventually holds c "pg_last_wal_receive_lsn() >= '$(sql a 'select pg_current_wal_flush_lsn()')'"
+  control a -m immediate stop
+  control c -m immediate stop
+  insert b new
+}
+
+restart_standby() { control c start && eventually holds c "count(*) = 1 from orders where note = 'abandoned'"; }
+reports_lost_row() { grep -q '"row".*"abandoned"' output && grep -q '"standby":true' output && ! grep '"gap"' output; }
+standby_is_rewound() { joins_without_copy c --require save-diverged && reports_lost_row && ! grep 'are archived' output; }
+
+standby_returns_alone() {
+  lose_site
+  restart_standby
+  mkdir -m 500 saved
+  ! rejoin c || false
+  grep -q 'cannot save the diverged WAL.*Nothing was rewound' output
+  restart_standby
+  chmod 700 saved
+  standby_is_rewound
+}
+
+standby_streams_from_fenced_primary() {
+  lose_site
+  printf '%s\n' "synchronous_standby_names = '\"failover-dashboard: nobody, guard\"'" >>a/postgresql.auto.conf
+  control a start
+  restart_standby
+  replicated a c
+  standby_is_rewound
+  joins_without_copy a
+}
+
+# The standby gets the new timeline's history from the rejoined primary, and then refuses to start.
+standby_cannot_start() {
+  lose_site
+  control a start
+  restart_standby
+  replicated a c
+  run c checkpoint
+  joins_without_copy a
+  eventually test -e c/pg_wal/00000002.history
+  control c -m immediate stop
+  ! control c start 2>/dev/null || false
+  standby_is_rewound
+}
+
+pause_replay() { replicated a c && run c 'select pg_wal_replay_pause()'; }
+
+standby_has_not_replayed() {
+  lose_site pause_replay
+  joins_without_copy c
+  grep -q 'needs no rewind' output
+  grep -q '"totals","transactions":1,' output
+  grep -q abandoned saved/diverged-*/wal/*
+}
+
+unreplayed_rows_are_read() {
+  lose_site pause_replay
+  standby_is_rewound
+}
+
+# The rows of a standby are read without standby.signal.
+killed_while_reading_standby() {
+  lose_site
+  restart_standby
+  rm bin/postgres
+  # shellcheck disable=SC2016 # the written script expands these
+  printf '#!/bin/bash\n[ "$1" != --single ] || kill -KILL -- "-$(ps -o sid= $$ | xargs)" 0\nexec %q "$@"\n' "$bin/postgres" >bin/postgres
+  chmod +x bin/postgres
+  ! rejoin c || false
+  ! control c start 2>/dev/null || false
+  ln -sf "$bin/postgres" bin
+  standby_is_rewound
+}
+
+# The last common checkpoint spans several segments. A slot makes b retain only the WAL after it.
+spread_checkpoint() {
+  run a "alter system set checkpoint_timeout = '30s'; alter system set checkpoint_completion_target = 0.1; select pg_reload_conf()"
+  insert a shared 20000
+  run a "select pg_backup_start('spread', false)" &
+  eventually holds a "count(*) = 1 from pg_stat_activity where wait_event = 'CheckpointWriteDelay'"
+  for _ in 1 2 3; do next_segment a shared; done
+  wait $!
+  insert a shared
+  replicated a b
+  run b "select pg_create_physical_replication_slot('c', true); select pg_replication_slot_advance('c', pg_last_wal_replay_lsn())"
+}
+
+recycle_wal() {
+  run b 'alter system set wal_keep_size = 0; select pg_reload_conf()'
+  for _ in 1 2 3; do next_segment b new; archived b; run b checkpoint; done
+}
+
+source_retains_wal_from_fork() {
+  lose_site spread_checkpoint
+  recycle_wal
+  joins_without_copy a
+  restart_standby
+  standby_is_rewound
+}
+
+outage_outlasts_retention() {
+  lose_site
+  recycle_wal
+  restart_standby
+  rejoin c
+  grep -qE 'has written [0-9]+ MB of WAL since the timeline fork.*A base backup of about [1-9][0-9] MB' output
+  reports_lost_row
+  follows c
+}
+
+# Its hint bits could mark lost transactions as committed, in pages that pg_rewind does not replace.
+standby_without_hint_logging() {
+  replicated a b
+  for node in b a; do
+    control $node stop
+    "$bin/pg_checksums" -D $node --disable >/dev/null
+    configure $node wal_log_hints=on
+    control $node start
+  done
+  lose_site
+  configure c wal_log_hints=off
+  restart_standby
+  rejoin c
+  grep -q 'needs wal_log_hints' output
+  follows c
+}
+
+# A node streams before its start command returns, so the next command can arrive while the script holds its lock.
+command_follows_rejoin() {
+  diverge
+  printf '%s\n' "'$bin/pg_ctl' -D '$here/a' -l '$here/a.log' -w start" 'sleep 3' >start.sh
+  echo "START='bash $here/start.sh'" >>a.conf
+  rejoin a &
+  eventually holds a "status = 'streaming' from pg_stat_wal_receiver"
+  joins_without_copy a
+  wait $!
+}
+
 "$scenario"

@@ -210,6 +210,32 @@ class RejoinScriptIT {
     runRewindScenario(scenario);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "standby_returns_alone",
+        "standby_streams_from_fenced_primary",
+        "standby_cannot_start",
+        "standby_has_not_replayed",
+        "unreplayed_rows_are_read",
+        "killed_while_reading_standby",
+        "source_retains_wal_from_fork"
+      })
+  void lostSiteReturnsWithoutACopyAndReportsItsLoss(String scenario) throws Exception {
+    runRewindScenario(scenario);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"outage_outlasts_retention", "standby_without_hint_logging"})
+  void standbyThatCannotBeRewoundIsCopiedWithTheReason(String scenario) throws Exception {
+    runRewindScenario(scenario);
+  }
+
+  @Test
+  void commandWaitsForTheEndOfThePreviousRejoin() throws Exception {
+    runRewindScenario("command_follows_rejoin");
+  }
+
   private void runRewindScenario(String scenario) throws Exception {
     run(asPostgres("bash", directory + "/rewind.sh", scenario, freePort(), freePort(), freePort()));
   }
