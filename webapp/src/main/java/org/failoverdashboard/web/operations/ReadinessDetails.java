@@ -18,8 +18,10 @@ import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.web.operations.ReadinessResource.ReadinessItem;
+import org.jspecify.annotations.Nullable;
 
 /** Assembles the readiness of one cluster, with its prediction for each kind of failure. */
 @ApplicationScoped
@@ -54,7 +56,17 @@ public class ReadinessDetails {
         prediction == null ? List.of() : coverage(scoped, incidents),
         incidents,
         walRemoval,
+        readinessService.walCoverage(cluster.id(), walRate(cluster)),
         readinessService.settings(cluster.id()).orElse(null));
+  }
+
+  private @Nullable Long walRate(Cluster cluster) {
+    return live.cluster(cluster.name()).stream()
+        .flatMap(view -> view.nodes().stream())
+        .filter(node -> node.id().equals(cluster.primary()))
+        .findFirst()
+        .map(NodeView::walBytesPerSecond)
+        .orElse(null);
   }
 
   /**

@@ -21,6 +21,7 @@ import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.SettingComparison;
+import org.failoverdashboard.core.api.WalCoverage;
 import org.failoverdashboard.core.api.WalRemovalForecast;
 import org.failoverdashboard.failover.api.ClusterAssessment;
 import org.failoverdashboard.failover.api.PredictionService;
@@ -62,6 +63,7 @@ public class ReadinessResource {
    * @param lastDrillAt the latest completed drill or switchover among the recent incidents; null in
    *     lists
    * @param walRemoval when absent or lagging standbys can lose their WAL; empty in lists
+   * @param walCoverage which outages the retained WAL covers; empty in lists
    * @param settings how the standbys differ from the primary; null in lists, or if unknown
    */
   public record ReadinessItem(
@@ -77,6 +79,7 @@ public class ReadinessResource {
       List<FailureCoverage> coverage,
       @Nullable Instant lastDrillAt,
       List<WalRemovalForecast> walRemoval,
+      List<WalCoverage> walCoverage,
       @Nullable SettingComparison settings) {
     static ReadinessItem from(
         Cluster cluster,
@@ -85,6 +88,7 @@ public class ReadinessResource {
         List<FailureCoverage> coverage,
         List<Incident> incidents,
         List<WalRemovalForecast> walRemoval,
+        List<WalCoverage> walCoverage,
         @Nullable SettingComparison settings) {
       Readiness readiness = assessment.readiness();
       return new ReadinessItem(
@@ -106,6 +110,7 @@ public class ReadinessResource {
               .findFirst()
               .orElse(null),
           walRemoval,
+          walCoverage,
           settings);
     }
   }
@@ -191,6 +196,7 @@ public class ReadinessResource {
                         assessments.getOrDefault(cluster.id(), ClusterAssessment.PENDING),
                         openIncidents),
                     null,
+                    List.of(),
                     List.of(),
                     List.of(),
                     List.of(),

@@ -187,6 +187,7 @@ class ChecklistRulesTest {
             List.of(host),
             null,
             List.of(),
+            List.of(),
             null);
     return new ClusterFacts(readiness, instances, true, null, true, NOW);
   }

@@ -124,6 +124,11 @@ final class ReadinessCommand extends ViewCommand {
   static String describeCluster(JsonNode view) {
     StringBuilder output = new StringBuilder(formatSummary(List.of(view)) + formatCoverage(view));
     output.append(optionalLine("", LagView.formatWalRemoval(view)));
+    output.append(
+        optionalLine(
+            "",
+            Fields.formatLines(
+                "Retained WAL: ", view.path("wal_coverage"), it -> text(it, "summary"))));
     for (JsonNode finding : view.path("findings")) {
       String node = finding.hasNonNull("node") ? " on " + text(finding, "node") : "";
       String severity =

@@ -165,14 +165,16 @@ public record WalRemovalForecast(
     if (millis == null) {
       return "if it falls further behind";
     }
+    return millis < 1000 ? "at any moment" : "in " + describeTime(millis);
+  }
+
+  /** Rounds an estimated time, as in "about 5 min". */
+  public static String describeTime(long millis) {
     Duration time = Duration.ofMillis(millis);
-    if (time.toSeconds() == 0) {
-      return "at any moment";
-    }
     if (time.toDays() >= 30) {
-      return "in more than 30 days";
+      return "more than 30 days";
     }
-    return "in about "
+    return "about "
         + UnitFormat.time(
             time.truncatedTo(time.toMinutes() < 2 ? ChronoUnit.SECONDS : ChronoUnit.MINUTES));
   }

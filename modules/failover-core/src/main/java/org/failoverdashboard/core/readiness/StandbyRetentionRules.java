@@ -17,6 +17,7 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /** Determines which slot or setting retains the WAL of each standby, and up to which limit. */
@@ -153,16 +154,20 @@ public final class StandbyRetentionRules {
         slotServer.numericValue("max_slot_wal_keep_size") < 0
             ? null
             : serverLimit(slotServer, "max_slot_wal_keep_size", restartLsn);
-    // A pause only postpones the drop, so the policy's limit counts then too.
-    long policyLimitBytes = observations.cluster().policy().slotLimitBytes();
+    Policy policy = observations.cluster().policy();
+    long policyLimitBytes = policy.slotLimitBytes();
     boolean slotMayBeDropped =
-        policyLimitBytes > 0
-            && !slotServer.hasActiveSlot(slot)
-            && !currentReadiness.monitorOnly()
-            && slotServer.missingPrivileges("keep-slots").findAny().isEmpty();
+        !slotServer.hasActiveSlot(slot) && dropsInactiveSlots(policy, currentReadiness, slotServer);
     return slotMayBeDropped && (serverLimit == null || policyLimitBytes < serverLimit.bytes())
         ? new SizeLimit("slot_limit_bytes", policyLimitBytes)
         : serverLimit;
+  }
+
+  /** A pause only postpones the drop, so the policy's limit counts then too. */
+  static boolean dropsInactiveSlots(Policy policy, Readiness readiness, ServerInspection server) {
+    return policy.slotLimitBytes() > 0
+        && !readiness.monitorOnly()
+        && server.missingPrivileges("keep-slots").findAny().isEmpty();
   }
 
   /**

@@ -6,6 +6,11 @@ import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
+import org.failoverdashboard.monitoring.api.observations.WalLineage;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 
@@ -25,26 +30,23 @@ public final class WalRetentionRules {
   private WalRetentionRules() {}
 
   /**
-   * Returns the retention with which the server could fill the WAL archive after a promotion. It
+   * Returns the retention that keeps the WAL which the archive or another node still needs. It
    * doubles the policy's value until that is twice the backlog, up to {@code slot_limit_bytes}. A
    * larger backlog is given up.
    *
    * @param position the primary's WAL position
-   * @param unarchivedSegments the first segment of each range that the archive may lack
+   * @param neededSegments the first segment of each range that is still needed
    */
   public static long desiredBytes(
-      Policy policy, ServerInspection server, Lsn position, List<Long> unarchivedSegments) {
+      Policy policy, ServerInspection server, Lsn position, List<Long> neededSegments) {
     long policyBytes = policy.walRetentionBytes();
-    if (policyBytes == 0 || isSetByUser(server) || !server.node().promotion().mayBecomePrimary()) {
+    if (!isRaisable(policy, server)) {
       return policyBytes;
     }
-    long limit =
-        policy.slotLimitBytes() == 0
-            ? Long.MAX_VALUE
-            : Math.max(policy.slotLimitBytes(), policyBytes);
+    long limit = maxBytes(policy);
     long segmentBytes = Math.max(1, server.numericValue("wal_segment_size"));
     long backlog =
-        unarchivedSegments.stream()
+        neededSegments.stream()
             .mapToLong(segment -> (position.bytes() / segmentBytes - segment) * segmentBytes)
             .filter(bytes -> bytes <= limit)
             .max()
@@ -55,6 +57,63 @@ public final class WalRetentionRules {
       bytes *= 2;
     }
     return Math.min(bytes, limit);
+  }
+
+  static boolean isRaisable(Policy policy, ServerInspection server) {
+    return policy.walRetentionBytes() > 0
+        && !isSetByUser(server)
+        && server.node().promotion().mayBecomePrimary();
+  }
+
+  /** Returns how far the managed value can be raised. */
+  static long maxBytes(Policy policy) {
+    return policy.slotLimitBytes() == 0
+        ? Long.MAX_VALUE
+        : Math.max(policy.slotLimitBytes(), policy.walRetentionBytes());
+  }
+
+  /**
+   * Returns the first segment that each node needs to return without a copy, if it has missed a
+   * promotion. A raised retention also lasts until the other nodes have caught up.
+   */
+  public static List<Long> segmentsForReturn(
+      ClusterObservations observations, ServerInspection server) {
+    TimelineHistory history =
+        observations
+            .primary()
+            .flatMap(NodeObservations::lineage)
+            .map(WalLineage::history)
+            .orElse(null);
+    if (history == null || history.ended().isEmpty()) {
+      return List.of();
+    }
+    Policy policy = observations.cluster().policy();
+    boolean raised = currentBytes(policy, server) > policy.walRetentionBytes();
+    long oldestBytes = server.numericValue(Kind.OLDEST_WAL).orElse(0L);
+    return observations.others().stream()
+        .flatMap(node ->
+            observations
+                .fork(node)
+                .map(WalLineage.Fork::at)
+                .or(() -> neededFrom(node, history, raised))
+                .stream())
+        .filter(position -> position.bytes() >= oldestBytes)
+        .map(position -> position.bytes() / Math.max(1, server.numericValue("wal_segment_size")))
+        .toList();
+  }
+
+  /** A node that this instance has never seen may have missed the latest promotion. */
+  private static Optional<Lsn> neededFrom(
+      NodeObservations node, TimelineHistory history, boolean raised) {
+    Lsn promotion = history.ended().getLast().at();
+    ServerState state = node.lastKnown().orElse(null);
+    if (state == null) {
+      return Optional.of(promotion);
+    }
+    if (state.timeline() < history.timeline()) {
+      return Optional.of(state.position().compareTo(promotion) < 0 ? state.position() : promotion);
+    }
+    return raised ? Optional.of(state.position()) : Optional.empty();
   }
 
   /** Returns the managed value, or the policy's if that is larger. */

@@ -1,8 +1,10 @@
 package org.failoverdashboard.core.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Readiness;
@@ -10,8 +12,11 @@ import org.failoverdashboard.core.api.StandbyRetention;
 import org.failoverdashboard.core.api.StandbyRetention.Loss;
 import org.failoverdashboard.core.api.StandbyRetention.SizeLimit;
 import org.failoverdashboard.core.api.StandbyRetention.WalSource;
+import org.failoverdashboard.core.api.WalCoverage;
+import org.failoverdashboard.core.api.WalCoverage.CoveredOutage;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -96,6 +101,59 @@ class StandbyRetentionRulesTest {
 
     servers.set("beta", "restore_command", "true");
     assertThat(evaluateRetention().loss()).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          false | alpha | max_slot_wal_keep_size        | -1   | 1 | for about 32 s (32.0 MB, wal_keep_size)
+          false | alpha | max_slot_wal_keep_size        | -1   | 0 | for 32.0 MB of WAL (wal_keep_size)
+          false | alpha | wal_keep_size                 | 0    | 1 | only until the next checkpoint (wal_keep_size is 0)
+          false | beta  | restore_command               | true | 1 | while the archive keeps the WAL
+          true  | alpha | max_slot_wal_keep_size        | -1   | 8 | for about 34 min (16.0 GB, slot_limit_bytes)
+          true  | alpha | max_slot_wal_keep_size        | 600  | 1 | for about 10 min (600.0 MB, max_slot_wal_keep_size)
+          true  | alpha | max_slot_wal_keep_size        | 0    | 1 | for about 32 s (32.0 MB, wal_keep_size)
+          true  | alpha | idle_replication_slot_timeout | 300  | 1 | for about 5 min (idle_replication_slot_timeout)
+          """)
+  void saysInAdvanceHowLongAStandbyCanBeAbsent(
+      boolean slot,
+      String node,
+      String setting,
+      String value,
+      long megabytesPerSecond,
+      String expected) {
+    if (slot) {
+      withSlot().addFact("alpha", Kind.SLOT, "beta", "", "used");
+    }
+    servers.set(node, setting, value);
+
+    assertThat(coverage(CoveredOutage.STANDBY_ABSENT, megabytesPerSecond).getFirst().summary())
+        .isEqualTo("beta can be absent " + expected + ".");
+  }
+
+  @Test
+  void returnAfterAFailoverDependsOnThePromotedStandby() {
+    servers.set("beta", "wal_keep_size", "2048").set("gamma", "wal_keep_size", "960");
+    servers.addFact("gamma", Kind.WAL_KEEP_ENTRY, "960MB", "", "");
+
+    assertThat(coverage(CoveredOutage.RETURN_AFTER_FAILOVER, 8))
+        .extracting(WalCoverage::node, WalCoverage::durationMs, WalCoverage::maxBytes)
+        .containsExactly(tuple("beta", 256_000L, 16_384 * MB), tuple("gamma", 120_000L, null));
+
+    servers.cluster.neverPromote("gamma");
+    assertThat(coverage(CoveredOutage.RETURN_AFTER_FAILOVER, 8))
+        .extracting(WalCoverage::summary)
+        .containsExactly(
+            "After a failover to beta, the other nodes can be absent for about 4 min (2.0 GB, wal_keep_size), or for about 34 min (16.0 GB, slot_limit_bytes) if its disk has room.");
+  }
+
+  private List<WalCoverage> coverage(CoveredOutage outage, long megabytesPerSecond) {
+    evaluateRetention();
+    return new WalCoverageRules(
+            Policy.DEFAULT, servers.ownership().servers(), previous, megabytesPerSecond * MB)
+        .evaluate().stream().filter(it -> it.outage() == outage).toList();
   }
 
   private Answers withSlot() {

@@ -81,6 +81,43 @@ class WalRetentionRulesTest {
         .isEqualTo(bytes);
   }
 
+  /** Alpha was promoted at 1000, and beta keeps up. A segment has 100 bytes. */
+  @ParameterizedTest
+  @CsvSource({
+    // gamma's position and timeline, raised value, oldest WAL, segments
+    " 750, 1,      ,   0, [7]",
+    "1200, 1,      ,   0, [10]",
+    " 750, 1,      , 800, []",
+    "1200, 2,      ,   0, []",
+    "1200, 2, 9000000000B, 0, '[50, 12]'"
+  })
+  void retainsWalForNodesThatMissedAPromotion(
+      long position,
+      int timeline,
+      @Nullable String raisedValue,
+      String oldestWal,
+      String segments) {
+    TestCluster cluster =
+        TestCluster.healthy()
+            .writes("alpha", 5000, 2)
+            .withHistory("alpha", 2, "1\t0/3E8\t")
+            .streams("beta", 5000, 2, "alpha")
+            .receivesNothing("gamma", position, timeline)
+            .refuses("gamma");
+    Answers servers =
+        new Answers(cluster)
+            .set("alpha", "wal_segment_size", "100")
+            .addFact("alpha", Kind.OLDEST_WAL, oldestWal, "", "");
+    if (raisedValue != null) {
+      servers.addFact("alpha", Kind.WAL_KEEP_ENTRY, raisedValue, "auto", "");
+    }
+
+    assertThat(
+            WalRetentionRules.segmentsForReturn(
+                cluster.observations(), servers.ownership().servers().getFirst()))
+        .hasToString(segments);
+  }
+
   @Test
   void switchoverPlanStatesSizeOfRequiredBaseBackup() {
     Answers servers =

@@ -5,7 +5,9 @@ import java.util.Optional;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.SettingComparison;
+import org.failoverdashboard.core.api.WalCoverage;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.jspecify.annotations.Nullable;
 
 /** Provides the results of the readiness checks. */
 public interface ReadinessService {
@@ -35,4 +37,11 @@ public interface ReadinessService {
 
   /** Compares the settings of the last check; empty unless it read the primary and a standby. */
   Optional<SettingComparison> settings(ClusterId cluster);
+
+  /**
+   * Returns which outages the retained WAL covers, by the settings of the last check.
+   *
+   * @param bytesPerSecond the primary's WAL rate; null if unknown
+   */
+  List<WalCoverage> walCoverage(ClusterId cluster, @Nullable Long bytesPerSecond);
 }

@@ -25,6 +25,7 @@ import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Ownership;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.SettingComparison;
+import org.failoverdashboard.core.api.WalCoverage;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
@@ -38,6 +39,7 @@ import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.SessionSurvey;
 import org.failoverdashboard.core.readiness.SettingComparator;
 import org.failoverdashboard.core.readiness.StandbyRetentionRules;
+import org.failoverdashboard.core.readiness.WalCoverageRules;
 import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
@@ -59,6 +61,7 @@ import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the readiness checks of a cluster on request, and provides their results. */
 public final class ReadinessMonitor implements ReadinessService, PreflightChecks {
@@ -238,7 +241,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         leadership.leading()
             && !isSingleNode(observed)
             && walRetention.apply(
-                cluster, servers, position, inputs(observed).unarchivedSegments());
+                observations, servers, position, inputs(observed).unarchivedSegments());
     if (leadership.leading()) {
       inspector.unmuteLogs(servers);
     }
@@ -293,6 +296,17 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     return cache
         .get(cluster)
         .flatMap(it -> SettingComparator.compare(it.cluster(), it.ownership().servers()));
+  }
+
+  @Override
+  public List<WalCoverage> walCoverage(ClusterId cluster, @Nullable Long bytesPerSecond) {
+    return cache
+        .get(cluster)
+        .map(it ->
+            new WalCoverageRules(
+                    it.cluster().policy(), it.ownership().servers(), it.readiness(), bytesPerSecond)
+                .evaluate())
+        .orElse(List.of());
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.internal.readiness;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.WalRetentionRules;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -47,15 +49,18 @@ final class WalRetentionWriter {
    * @param unarchivedSegments the first segment of each range that the archive may lack
    */
   boolean apply(
-      Cluster cluster,
+      ClusterObservations observations,
       List<ServerInspection> servers,
       Lsn position,
       List<Long> unarchivedSegments) {
+    Cluster cluster = observations.cluster();
     boolean settingsChanged = false;
     for (ServerInspection server : servers) {
       long currentBytes = WalRetentionRules.currentBytes(cluster.policy(), server);
+      List<Long> neededSegments = new ArrayList<>(unarchivedSegments);
+      neededSegments.addAll(WalRetentionRules.segmentsForReturn(observations, server));
       long bytes =
-          WalRetentionRules.desiredBytes(cluster.policy(), server, position, unarchivedSegments);
+          WalRetentionRules.desiredBytes(cluster.policy(), server, position, neededSegments);
       if (bytes > currentBytes && !hasRoom(server.node(), bytes)) {
         bytes = currentBytes;
       }
@@ -109,7 +114,9 @@ final class WalRetentionWriter {
         actor,
         null,
         bytes > cluster.policy().walRetentionBytes()
-            ? node.name() + " retains more WAL, because the archive may lack it: " + statement
+            ? node.name()
+                + " retains more WAL, because the archive or an absent node may need it: "
+                + statement
             : "the policy's WAL retention was applied to " + node.name() + ": " + statement,
         Map.of("node", node.name()));
     return true;
