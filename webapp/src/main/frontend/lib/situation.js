@@ -18,6 +18,7 @@ export const fixFor = ({ fix, node }) =>
     COMMIT_ALONE: { does: "commit-alone", node, word: "Commit without a standby …" },
     REJOIN: { does: "rejoin", node, word: "Retry now …" },
     REBUILD: { does: "rebuild", node, word: `Rebuild ${node} …` },
+    REWIND: { does: "rewind", node, word: `Rewind ${node} …` },
     TAKE_OVER: { does: "take-over", node, word: "Take over …" },
     SWITCH_OVER: { does: "switchover", node, word: `Switch over to ${node} …` },
     // Dismissing and accepting repair nothing, so they must not look like the recommendation.

@@ -14,7 +14,7 @@ import { menu } from "./menu.js";
 import { Order } from "./order.js";
 
 const WRITERS = new Set(["PRIMARY", "STRAY", "FENCED"]);
-const JOB_DIALOGS = { rejoin: "rejoin", rebuild: "rebuild", "resume-job": "resume" };
+const JOB_DIALOGS = { rejoin: "rejoin", rebuild: "rebuild", rewind: "rewind", "resume-job": "resume" };
 
 const button = ({ does, word, title, node }) => h("button", { type: "button", class: "button", "data-do": does, "data-key": does, "data-node": node, title }, word);
 

@@ -46,10 +46,13 @@ export class Restart extends Planned {
 }
 
 export class Rebuild extends Planned {
-  request({ base, value: node }) {
+  request({ base, action, value: node }) {
+    const methods = [["rebuild", "Full copy"], ["rewind", "Rewind if possible"]];
+    const rewind = (this.value(`${action}-method`) || action) === "rewind";
     return {
-      title: `Rebuild ${node}`, does: "Replace its data", danger: true, rest: `${base}/nodes/${encodeURIComponent(node)}/rebuild`, body: {},
-      means: "The rejoin command stops the node, restores a backup or copies the primary, and starts the node as a standby.",
+      title: `Rebuild ${node}`, does: rewind ? "Rewind it" : "Replace its data", danger: true, rest: `${base}/nodes/${encodeURIComponent(node)}/rebuild`, body: { rewind },
+      means: `The rejoin command stops the node, ${rewind ? "saves its diverged WAL, rewinds it" : "restores a backup or copies the primary"}, and starts the node as a standby.`,
+      fields: [choice(`${action}-method`, "Method", action === "rewind" ? methods.toReversed() : methods)],
     };
   }
 }

@@ -12,7 +12,7 @@ import { JobAction, Rebuild, Restart, RetryRejoin } from "./job-dialogs.js";
 const ACTIVE_POLL_MS = 1_000;
 /** An edited configuration file produces no event. */
 const IDLE_POLL_MS = 30_000;
-const DIALOGS = { restart: Restart, rebuild: Rebuild, rejoin: RetryRejoin, cancel: JobAction, resume: JobAction };
+const DIALOGS = { restart: Restart, rebuild: Rebuild, rewind: Rebuild, rejoin: RetryRejoin, cancel: JobAction, resume: JobAction };
 const LOOKS = {
   PENDING: { word: "Pending", icon: "empty", tone: "idle" },
   RUNNING: { word: "Running", icon: "starting", tone: "primary" },

@@ -51,7 +51,8 @@ public class MaintenanceJobsResource {
       @Nullable List<@Nullable String> override) {}
 
   /** The request body of a rebuild. The reason is required. */
-  public record RebuildForm(@Nullable String reason, @Nullable Boolean dryRun) {}
+  public record RebuildForm(
+      @Nullable String reason, @Nullable Boolean dryRun, @Nullable Boolean rewind) {}
 
   public record RejoinAccepted(String cluster, String node) {}
 
@@ -95,7 +96,8 @@ public class MaintenanceJobsResource {
             Boolean.TRUE.equals(restartForm.switchBack()),
             Boolean.TRUE.equals(restartForm.pendingOnly()),
             Boolean.TRUE.equals(restartForm.inPlace()),
-            OperationRequestParser.parseOverrides(restartForm.override()));
+            OperationRequestParser.parseOverrides(restartForm.override()),
+            false);
     return submitJob(name, request, Boolean.TRUE.equals(restartForm.dryRun()), key, precondition);
   }
 
@@ -104,7 +106,8 @@ public class MaintenanceJobsResource {
   @Operation(
       summary = "Rebuild a standby from a base backup, or build a new one",
       description =
-          "Runs the rejoin command, which replaces the node's data. For a new standby,"
+          "Runs the rejoin command, which replaces the node's data. With rewind, it saves the"
+              + " diverged WAL, and copies the node only if it cannot be rewound. For a new standby,"
               + " first add the node with check=false.")
   @APIResponse(
       responseCode = "200",
@@ -122,9 +125,12 @@ public class MaintenanceJobsResource {
       @BeanParam PreviewQuery precondition,
       @Nullable RebuildForm form) {
     RebuildForm rebuildForm = RequestBodies.require(form, "at least a reason");
+    String reason = ReasonValidator.stripped(rebuildForm.reason());
     return submitJob(
         cluster,
-        JobRequest.rebuild(node, ReasonValidator.stripped(rebuildForm.reason())),
+        Boolean.TRUE.equals(rebuildForm.rewind())
+            ? JobRequest.rewind(node, reason)
+            : JobRequest.rebuild(node, reason),
         Boolean.TRUE.equals(rebuildForm.dryRun()),
         key,
         precondition);

@@ -144,10 +144,21 @@ abstract class JobCommand extends PlannedCommand {
 
   @Command(
       name = "rebuild",
-      description = "Replace a standby's data with a new copy from the primary.")
+      description = "Replace a standby's data with a new copy from the primary, or rewind it.")
   static final class Rebuild extends JobCommand {
     @Parameters(index = "1", paramLabel = "NODE", description = "The standby's name.")
     String node = "";
+
+    @Option(
+        names = "--rewind",
+        description = "Save its diverged WAL and rewind it. Copy it only if that is impossible.")
+    boolean rewind;
+
+    @Override
+    ObjectNode request() {
+      // Earlier servers reject the field.
+      return rewind ? super.request().put("rewind", true) : super.request();
+    }
 
     @Override
     String path() {
@@ -156,7 +167,7 @@ abstract class JobCommand extends PlannedCommand {
 
     @Override
     String question() {
-      return "Replace the data of " + node + "?";
+      return (rewind ? "Rewind " : "Replace the data of ") + node + "?";
     }
 
     @Override

@@ -51,6 +51,7 @@ public interface Condition {
     COMMIT_ALONE,
     REJOIN,
     REBUILD,
+    REWIND,
     TAKE_OVER,
     SWITCH_OVER,
     DISMISS_GAP,

@@ -5,11 +5,13 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind.Meaning;
 import org.failoverdashboard.monitoring.api.observations.LastWalMessage;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -21,8 +23,8 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reachable standby that may have to be repointed to the published primary. It may have missed a
- * failover, been left detached, or lost its upstream in a cascade.
+ * A standby that may have to be repointed to the published primary. It may have missed a failover,
+ * been left detached, or lost its upstream in a cascade.
  *
  * @param primary the published primary, which accepts writes
  */
@@ -42,6 +44,21 @@ public record RepointCandidate(
    */
   public static List<RepointCandidate> disconnected(ClusterObservations observations) {
     return standbys(observations).stream().filter(RepointCandidate::isDisconnected).toList();
+  }
+
+  /**
+   * Returns the standbys that were seen past a timeline fork, and whose host now refuses
+   * connections. Such a standby cannot start once it has the history file of the new timeline.
+   */
+  public static List<RepointCandidate> stoppedPastFork(ClusterObservations observations) {
+    return others(
+            observations,
+            node ->
+                node.lastKnown().isPresent()
+                    && node.failure().filter(it -> it.kind() == FailureKind.REFUSED).isPresent())
+        .stream()
+        .filter(node -> node.hasSameSystemIdentifier() && node.hasDiverged(Set.of()))
+        .toList();
   }
 
   /**
@@ -65,12 +82,17 @@ public record RepointCandidate(
   }
 
   private static List<RepointCandidate> standbys(ClusterObservations observations) {
+    return others(observations, node -> node.current().isPresent());
+  }
+
+  private static List<RepointCandidate> others(
+      ClusterObservations observations, Predicate<NodeObservations> filter) {
     NodeObservations primary = observations.primary().orElse(null);
     if (primary == null || observations.cluster().paused() || !primary.acceptsWrites()) {
       return List.of();
     }
     return observations.others().stream()
-        .filter(node -> !node.node().maintenance() && node.current().isPresent())
+        .filter(node -> !node.node().maintenance() && filter.test(node))
         .map(node -> new RepointCandidate(observations, node, primary))
         .toList();
   }
@@ -266,13 +288,17 @@ public record RepointCandidate(
    * @param losslessTimelines the timelines that ended without data loss
    */
   public boolean isSafeToRebuild(Set<Integer> losslessTimelines) {
-    // The control file of a diverged standby may be several timelines behind its replay.
-    int lastTimeline = Math.max(replayedTimeline(), standbyState().timeline() - 1);
-    return IntStream.rangeClosed(replayedTimeline(), lastTimeline)
-            .allMatch(losslessTimelines::contains)
+    return losslessTimelines.containsAll(abandonedTimelines())
         || cluster.others().stream()
             .flatMap(node -> node.current().stream())
             .anyMatch(this::isHeldByOldPrimary);
+  }
+
+  /** Returns the timelines on which it may have WAL that the primary lacks. */
+  public List<Integer> abandonedTimelines() {
+    // The control file of a diverged standby may be several timelines behind its replay.
+    int lastTimeline = Math.max(replayedTimeline(), standbyState().timeline() - 1);
+    return IntStream.rangeClosed(replayedTimeline(), lastTimeline).boxed().toList();
   }
 
   /** Another standby does not count, because it may be rebuilt at the same time. */
@@ -290,7 +316,7 @@ public record RepointCandidate(
   }
 
   private ServerState standbyState() {
-    return stateOf(standby);
+    return standby.lastKnown().orElseThrow();
   }
 
   private static ServerState stateOf(NodeObservations node) {

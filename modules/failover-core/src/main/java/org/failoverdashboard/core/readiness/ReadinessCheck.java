@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The one definition of a {@link Condition}. In its texts, {@code {node}} is the server, and {@code
  * {name}} and {@code {value}} are what was found. In a remedy, {@code {address}} identifies the
- * cluster for {@code failover setup}. Only the initializers of this package change a definition.
+ * cluster for {@code failover setup}, and {@code {cluster}} for other commands. Only the
+ * initializers of this package change a definition.
  */
 public final class ReadinessCheck implements Condition {
   static final String RELOAD_SQL = ";\nSELECT pg_reload_conf()";
@@ -297,7 +298,11 @@ public final class ReadinessCheck implements Condition {
         first.dependent(),
         first.fillPlaceholders(consequence, names, values),
         first.fillPlaceholders(
-            remedy.replace("{address}", context.primaryAddress()), names, values),
+            remedy
+                .replace("{address}", context.primaryAddress())
+                .replace("{cluster}", context.cluster().name()),
+            names,
+            values),
         sql == null
             ? null
             : withSafeSearchPath(

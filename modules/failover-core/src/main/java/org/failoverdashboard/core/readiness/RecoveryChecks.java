@@ -46,9 +46,9 @@ public final class RecoveryChecks {
               .texts(
                   "a standby has WAL that the primary lacks, or the primary was upgraded or restored",
                   "{node} cannot follow the primary: {name}.",
-                  "Save any rows that exist only there, then rebuild it. After a lossless failover, the rejoin command rewinds it automatically.")
+                  "Run failover rebuild {cluster} {node} --rewind, which saves its diverged WAL and rewinds it. After a recorded failover, rejoin.sh does that automatically. If the primary was upgraded or restored, omit --rewind.")
               .urgent("Standby diverged")
-              .fixedBy(Fix.REBUILD)
+              .fixedBy(Fix.REWIND)
               .opens(REBUILD_NEEDED),
           check("primary-unverified", LONG_WAY_BACK)
               .detect(context -> suspectedPrimary(context.snapshot().observations()))

@@ -150,6 +150,24 @@ public interface FailoverRepository extends FailoverLog {
     return false;
   }
 
+  /**
+   * Returns whether recorded failovers ended all timelines on which the standby has diverged. An
+   * operator or the policy has then accepted the loss of its additional WAL, like that of the
+   * former primary.
+   */
+  default boolean explainsDivergence(RepointCandidate standby) throws FailoverLogException {
+    ClusterId cluster = standby.cluster().cluster().id();
+    if (!standby.hasDiverged(ambiguousTimelines(cluster))) {
+      return false;
+    }
+    for (int timeline : standby.abandonedTimelines()) {
+      if (primariesReplacedOn(cluster, timeline).isEmpty()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Returns the timeline IDs that two promotions used for different histories. */
   Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException;
 

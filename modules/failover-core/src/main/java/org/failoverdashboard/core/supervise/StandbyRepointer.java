@@ -320,7 +320,10 @@ final class StandbyRepointer {
     boolean safeToRebuild =
         candidate.isSafeToRebuild(supervisorContext.records().losslessTimelines(cluster.id()));
     boolean mayHoldForeignWal = supervisorContext.records().mayHoldForeignWal(candidate);
-    if ((mayHoldForeignWal || candidate.hasDiverged(ambiguousTimelines)) && safeToRebuild) {
+    boolean savesWal =
+        supervisorContext.rejoin().filter(it -> it.savesDivergedWal(node)).isPresent();
+    if (((mayHoldForeignWal || candidate.hasDiverged(ambiguousTimelines)) && safeToRebuild)
+        || (savesWal && supervisorContext.records().explainsDivergence(candidate))) {
       return; // The standby must be rebuilt on its host: see RejoinCoordinator.
     }
     Optional<String> obstacle =
@@ -335,13 +338,17 @@ final class StandbyRepointer {
       emitOnce(
           candidate,
           "node.rejoin_needed",
-          "%s cannot follow %s: %s. It may hold acknowledged rows that %s lacks. Copy its data directory or dump those rows first. Then rebuild it as a standby on host %s with pg_rewind or a new base backup"
+          "%s cannot follow %s: %s. It may hold acknowledged rows that %s lacks. %s"
               .formatted(
                   node.name(),
                   primary.name(),
                   obstacle.get(),
                   primary.name(),
-                  node.address().host()));
+                  savesWal
+                      ? "To save its diverged WAL and rewind it, run: failover rebuild %s %s --rewind"
+                          .formatted(cluster.name(), node.name())
+                      : "Copy its data directory or dump those rows first. Then rebuild it as a standby on host %s with pg_rewind or a new base backup"
+                          .formatted(node.address().host())));
       return;
     }
     String before = recordIntent(cluster, node, token);

@@ -47,7 +47,7 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   public final Map<ClusterId, NodeId> promotingNodes = new HashMap<>();
   public final Map<ClusterId, Duration> sinceLastFailover = new HashMap<>();
   public final Set<ClusterId> suspectedClusters = new HashSet<>();
-  final Set<Integer> ambiguousTimelines = new HashSet<>();
+  public final Set<Integer> ambiguousTimelines = new HashSet<>();
   public final Set<Integer> losslessTimelines = new HashSet<>();
   public final Map<Integer, Set<NodeId>> replacedPrimaries = new HashMap<>();
   final Set<Long> rolledBackTerms = new HashSet<>();

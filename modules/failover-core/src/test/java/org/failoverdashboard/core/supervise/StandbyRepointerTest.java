@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.plan.ParallelExecutor;
@@ -18,6 +19,8 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests repointing. {@code gamma} was unavailable when {@code beta} was promoted to timeline 2. */
 class StandbyRepointerTest {
@@ -127,6 +130,25 @@ class StandbyRepointerTest {
     assertThat(fixture.eventTypes()).containsExactly("node.rejoin_needed");
     assertThat(fixture.events.getFirst().reason())
         .contains("It may hold acknowledged rows that beta lacks", "on host gamma");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void namesTheRewindCommandUnlessAFailoverExplainsTheDivergence(boolean explained) {
+    fixture.testCluster = failedOver().receivesNothing("gamma", 1001);
+    fixture.rejoinAction = Optional.of(SupervisorFixture.savingWal((_, _) -> {}));
+    fixture.repository.replacedPrimaries.put(
+        explained ? 1 : 7, Set.of(fixture.testCluster.node("alpha").id()));
+    StandbyRepointer repointer = new StandbyRepointer(fixture.supervisorContext(), snapshotFactory);
+
+    repointer.reconcile(fixture.testCluster.observations(), 1);
+    fixture.advance(Duration.ofSeconds(1));
+    repointer.reconcile(fixture.testCluster.observations(), 1);
+
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.events)
+        .hasSize(explained ? 0 : 1)
+        .allMatch(it -> it.reason().endsWith("failover rebuild orders gamma --rewind"));
   }
 
   @Test

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -71,6 +72,7 @@ public final class SupervisorFixture
   public final List<DomainEvent> events = new ArrayList<>();
   public final List<String> errors = new ArrayList<>();
   public TestCluster testCluster;
+  public Optional<RejoinAction> rejoinAction = Optional.empty();
 
   /** Beside the one that is supervised. */
   public final Map<ClusterId, TestCluster> otherClusters = new HashMap<>();
@@ -169,6 +171,21 @@ public final class SupervisorFixture
     return supervisorContext(this, this, ManagerClient.NONE);
   }
 
+  /** Returns a rejoin action that is known to save the diverged WAL. */
+  public static RejoinAction savingWal(RejoinAction action) {
+    return new RejoinAction() {
+      @Override
+      public void begin(Request request, Consumer<Result> onCompletion) {
+        action.begin(request, onCompletion);
+      }
+
+      @Override
+      public boolean savesDivergedWal(Node node) {
+        return true;
+      }
+    };
+  }
+
   public SupervisorContext supervisorContext(
       ParallelExecutor executor, Time time, ManagerClient managers) {
     return new SupervisorContext(
@@ -184,7 +201,7 @@ public final class SupervisorFixture
         Poolers.NONE,
         HookRunner.NONE,
         SlotHandover.Factory.NONE,
-        Optional.empty(),
+        rejoinAction,
         (action, error) -> errors.add(action + ": " + error.getMessage()));
   }
 

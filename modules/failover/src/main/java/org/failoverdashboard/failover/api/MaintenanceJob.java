@@ -52,7 +52,13 @@ public record MaintenanceJob(
     RESTART,
     RESTART_PRIMARY,
     SWITCHOVER,
-    REBUILD;
+    REBUILD,
+    REWIND;
+
+    /** Whether it runs the rejoin command. */
+    public boolean rebuilds() {
+      return this == REBUILD || this == REWIND;
+    }
 
     /** Returns a pending step. */
     public JobStep on(String node) {
@@ -62,6 +68,7 @@ public record MaintenanceJob(
             case RESTART_PRIMARY -> "Restart primary " + node + " in place";
             case SWITCHOVER -> "Switch over to " + node;
             case REBUILD -> "Rebuild " + node + " from a base backup";
+            case REWIND -> "Save the diverged WAL of " + node + " and rewind it";
           };
       return new JobStep(this, node, description, StepState.PENDING, null, null, null);
     }

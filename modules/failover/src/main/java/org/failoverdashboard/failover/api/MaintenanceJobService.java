@@ -23,6 +23,7 @@ public interface MaintenanceJobService {
    * @param pendingOnly whether to skip nodes without a pending restart
    * @param inPlace whether to restart the primary without a switchover
    * @param overrides passed to each switchover
+   * @param rewind whether a rebuild copies the node only if it cannot be rewound
    */
   record JobRequest(
       JobKind kind,
@@ -31,7 +32,8 @@ public interface MaintenanceJobService {
       boolean switchBack,
       boolean pendingOnly,
       boolean inPlace,
-      List<String> overrides) {
+      List<String> overrides,
+      boolean rewind) {
     public JobRequest {
       reason = ReasonValidator.required(reason);
       overrides = List.copyOf(overrides);
@@ -43,7 +45,11 @@ public interface MaintenanceJobService {
     }
 
     public static JobRequest rebuild(String node, String reason) {
-      return new JobRequest(JobKind.REBUILD, reason, node, false, false, false, List.of());
+      return new JobRequest(JobKind.REBUILD, reason, node, false, false, false, List.of(), false);
+    }
+
+    public static JobRequest rewind(String node, String reason) {
+      return new JobRequest(JobKind.REBUILD, reason, node, false, false, false, List.of(), true);
     }
   }
 

@@ -315,6 +315,6 @@ class RollingRestartIT extends DedicatedLab {
 
   private static JobRequest request(boolean switchBack, boolean pendingOnly, boolean inPlace) {
     return new JobRequest(
-        JobKind.RESTART, "test", null, switchBack, pendingOnly, inPlace, List.of());
+        JobKind.RESTART, "test", null, switchBack, pendingOnly, inPlace, List.of(), false);
   }
 }

@@ -24,8 +24,16 @@ public interface RejoinAction {
         Pattern.compile(
             "^\\t|^(HINT|DETAIL):|^pg_\\w+: (hint:|detail:|removing |changes to tablespace)");
 
+    private static final Pattern COPY_PATTERN =
+        Pattern.compile("(?m)^rejoin: (.* A base backup.* is required)\\.$");
+
     public Result(boolean succeeded, String output) {
       this(succeeded, output, false);
+    }
+
+    /** Returns why rejoin.sh copied the node, and the size of that copy. Empty if it did not. */
+    public Optional<String> copyReason() {
+      return COPY_PATTERN.matcher(output).results().map(it -> it.group(1)).findFirst();
     }
 
     /** Returns why the command failed, on one line and without a final period. */
@@ -81,6 +89,11 @@ public interface RejoinAction {
   /** Whether there is a command for this node. */
   default boolean isAvailable(Node node) {
     return true;
+  }
+
+  /** Whether the node's command is known to honor {@link Request#mustSave}. */
+  default boolean savesDivergedWal(Node node) {
+    return false;
   }
 
   /** Whether {@link #stopForSwitchover} is available. */

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the configured rejoin command for former primaries and diverged standbys, and records when
  * they have rejoined. A node that may hold the only copy of acknowledged rows is left to an
- * operator, because the command may rewind it.
+ * operator, unless a recorded failover has accepted their loss. A standby's command must then save
+ * them.
  *
  * <p>Invariants: a writable node is never touched; it is fenced first. A standby that a failover
  * detached is never touched either, because it would acknowledge the former primary's commits
@@ -151,7 +152,11 @@ public final class RejoinCoordinator {
               () -> reconcile(candidate, cluster, queue));
         }
       }
-      for (RepointCandidate standby : RepointCandidate.disconnected(cluster)) {
+      List<RepointCandidate> standbys = new ArrayList<>(RepointCandidate.disconnected(cluster));
+      RepointCandidate.stoppedPastFork(cluster).stream()
+          .filter(it -> savesDivergedWal(it.node()))
+          .forEach(standbys::add);
+      for (RepointCandidate standby : standbys) {
         queue.add(
             cluster,
             standby.node().id(),
@@ -337,13 +342,14 @@ public final class RejoinCoordinator {
     if (reason.isEmpty()) {
       return;
     }
-    if (!standby.isSafeToRebuild(failoverRepository.losslessTimelines(cluster.id()))) {
+    boolean mustSave = !standby.isSafeToRebuild(failoverRepository.losslessTimelines(cluster.id()));
+    if (mustSave && !(savesDivergedWal(node) && failoverRepository.explainsDivergence(standby))) {
       // The standby repointer reports this case. Start the initial delay now: a returning
       // former primary provides evidence only briefly before it is rebuilt too.
       scheduleFor(node);
       return;
     }
-    rejoinStandby(standby.cluster(), standby.standby(), ": " + reason.get(), queue);
+    rejoinStandby(standby.cluster(), standby.standby(), ": " + reason.get(), mustSave, queue);
   }
 
   private Optional<String> rejoinReason(RepointCandidate standby) throws FailoverLogException {
@@ -378,12 +384,17 @@ public final class RejoinCoordinator {
       throws FailoverLogException {
     if (mayModify(cluster, standby)
         && cluster.primary().filter(NodeObservations::acceptsWrites).isPresent()) {
-      rejoinStandby(cluster, standby, "", queue);
+      boolean mustSave = standby.lastKnown().isEmpty() || cluster.fork(standby).isPresent();
+      rejoinStandby(cluster, standby, "", mustSave, queue);
     }
   }
 
   private void rejoinStandby(
-      ClusterObservations observations, NodeObservations standby, String reason, RejoinQueue queue)
+      ClusterObservations observations,
+      NodeObservations standby,
+      String reason,
+      boolean mustSave,
+      RejoinQueue queue)
       throws FailoverLogException {
     Cluster cluster = observations.cluster();
     NodeObservations primary = observations.primary().orElseThrow();
@@ -393,7 +404,6 @@ public final class RejoinCoordinator {
     try {
       failoverRepository.intendFollow(cluster, standby.node(), leadership.token());
       String name = StandbyNameResolver.of(standby, observations);
-      boolean mustSave = standby.lastKnown().isEmpty();
       startRejoin(
           new Stranded(
               cluster, standby.node(), primary.node(), name, null, reason, false, mustSave, false));
@@ -464,6 +474,10 @@ public final class RejoinCoordinator {
 
   private boolean hasRejoinCommand(Node node) {
     return rejoinAction.filter(action -> action.isAvailable(node)).isPresent();
+  }
+
+  private boolean savesDivergedWal(Node node) {
+    return rejoinAction.filter(action -> action.savesDivergedWal(node)).isPresent();
   }
 
   private RejoinSchedule scheduleFor(Node node) {
@@ -554,7 +568,10 @@ public final class RejoinCoordinator {
     // The output of a successful command is often not meant for users.
     String reason =
         result.succeeded()
-            ? "the rejoin command for " + node.name() + " has finished"
+            ? "the rejoin command for "
+                + node.name()
+                + " has finished"
+                + result.copyReason().map(it -> ": " + it).orElse("")
             : "the rejoin command for " + node.name() + " failed: " + result.output();
     Map<String, Object> payload = Map.of("node", node.name(), "output", result.output());
     emitEvent(stranded.incident(), stranded.cluster(), eventType, reason, payload);

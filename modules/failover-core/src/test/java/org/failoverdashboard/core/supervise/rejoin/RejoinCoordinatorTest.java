@@ -705,6 +705,75 @@ class RejoinCoordinatorTest {
         .containsExactly("gamma follows beta");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    // timeline that a failover ended, ambiguous timeline, command saves WAL, failure, rewound
+    "1, 0, true,           , true",
+    "1, 0, true,  REFUSED  , true",
+    "1, 0, true,  TIMED_OUT, false",
+    "1, 0, false,          , false",
+    "1, 0, false, REFUSED  , false",
+    "1, 1, true,           , false",
+    "7, 0, true,           , false",
+    "7, 0, true,  REFUSED  , false"
+  })
+  void rewindsAStandbyWhoseLossAFailoverAccepted(
+      int endedTimeline,
+      int ambiguousTimeline,
+      boolean savesWal,
+      @Nullable FailureKind failure,
+      boolean rewound)
+      throws FailoverLogException {
+    fixture.testCluster = divergedCluster().refuses("alpha");
+    if (failure != null) {
+      fixture.testCluster.fails("gamma", failure);
+    }
+    fixture.repository.replacedPrimaries.put(
+        endedTimeline, Set.of(fixture.testCluster.node("alpha").id()));
+    fixture.repository.ambiguousTimelines.add(ambiguousTimeline);
+    RejoinCoordinator coordinator =
+        createCoordinator(
+            Optional.of(savesWal ? SupervisorFixture.savingWal(this::begin) : this::begin));
+
+    coordinator.reconcile();
+    fixture.advance(Duration.ofSeconds(1));
+    coordinator.reconcile();
+
+    assertThat(startedRejoins).isEqualTo(rewound ? List.of("gamma follows beta") : List.of());
+    assertThat(mustSaveFlags).doesNotContain(false);
+  }
+
+  @Test
+  void doesNotStartAStandbyThatStoppedBeforeTheFork() throws FailoverLogException {
+    fixture.testCluster =
+        divergedCluster()
+            .receivesNothing("gamma", 900)
+            .withHistory("gamma", 1, "")
+            .refuses("gamma");
+    fixture.repository.replacedPrimaries.put(1, Set.of(fixture.testCluster.node("alpha").id()));
+    RejoinCoordinator coordinator =
+        createCoordinator(Optional.of(SupervisorFixture.savingWal(this::begin)));
+
+    coordinator.reconcile();
+    fixture.advance(Duration.ofSeconds(1));
+    coordinator.reconcile();
+
+    assertThat(startedRejoins).isEmpty();
+  }
+
+  @Test
+  void eventGivesTheReasonAndSizeOfACopy() throws FailoverLogException {
+    addRejoinCandidate(false);
+    reconcileAfterDelay();
+
+    String reason = "REWIND is empty. A base backup of about 25 MB is required";
+    callbacks
+        .getLast()
+        .accept(new RejoinAction.Result(true, "stopped\nrejoin: " + reason + ".\nstarted"));
+
+    assertThat(fixture.events.getLast().reason()).endsWith("has finished: " + reason);
+  }
+
   @Test
   void rebuildsStandbyWithoutFormerPrimaryAfterLosslessFailover() throws FailoverLogException {
     fixture.testCluster = divergedCluster().refuses("alpha");

@@ -39,6 +39,15 @@ public final class LostTransactionStore implements LostTransactionService {
         where excluded.transactions > stored.transactions
       """;
 
+  /** The failover that ended a timeline, unless it is proved to have lost nothing. */
+  private static final String INCIDENT_SQL =
+      """
+      select incident_id from (
+        select incident_id, nothing_lost from failover
+        where cluster_id = ? and old_timeline = ? and state = 'COMPLETED' order by term desc limit 1) latest
+      where not nothing_lost
+      """;
+
   private static final String REPORTS_SQL =
       """
       select node, report, sealed_rows is not null from lost_transaction_report
@@ -100,12 +109,17 @@ public final class LostTransactionStore implements LostTransactionService {
   }
 
   /**
-   * Stores the report that a rejoin printed, if the rejoin belongs to an incident.
+   * Stores the report that a rejoin printed, if it belongs to an incident.
    *
    * @throws IllegalArgumentException if the report is invalid
    */
   public void save(RejoinAction.Request rejoin, String lines) throws SQLException {
-    UUID incidentId = rejoin.incident();
+    ScriptReport script =
+        new ScriptReport(rejoin.node().name(), ScriptReport.split(lines).summary(), false);
+    UUID incidentId =
+        rejoin.incident() == null && script.isFromStandby()
+            ? findIncident(rejoin, script.report(false))
+            : rejoin.incident();
     if (incidentId == null) {
       return;
     }
@@ -146,6 +160,8 @@ public final class LostTransactionStore implements LostTransactionService {
             node,
             "directory",
             directory,
+            "standby",
+            script.isFromStandby(),
             "bytes",
             report.saved().bytes(),
             "transactions",
@@ -156,6 +172,24 @@ public final class LostTransactionStore implements LostTransactionService {
             report.lossExcluded(),
             "loss_unreviewed",
             !report.lossExcluded() && (transactionCount > 0 || !report.complete())));
+  }
+
+  /** Returns the incident that lost a standby's transactions; null if there is none. */
+  private @Nullable UUID findIncident(RejoinAction.Request rejoin, LostTransactionReport report)
+      throws SQLException {
+    if (report.transactionCount() == 0 && report.complete()) {
+      return null;
+    }
+    UUID cluster = rejoin.cluster().id().value();
+    return Sql.list(
+            dataSource,
+            INCIDENT_SQL,
+            row -> row.getObject(1, UUID.class),
+            cluster,
+            report.timeline())
+        .stream()
+        .findFirst()
+        .orElse(null);
   }
 
   private byte @Nullable [] encryptRows(UUID incidentId, String rows) {

@@ -133,6 +133,11 @@ public final class ScriptReport {
         formatHeadline(transactionCount));
   }
 
+  /** Whether a standby wrote the report. Its former primary had the same transactions. */
+  boolean isFromStandby() {
+    return linesOfType("begin").getFirst().path("standby").asBoolean();
+  }
+
   /** After VACUUM FULL, the rows are in a file for which no change was counted. */
   private Map<String, JsonNode> totalsByFile() {
     Map<String, JsonNode> totals = new LinkedHashMap<>();
@@ -240,6 +245,10 @@ public final class ScriptReport {
     if (lossExcluded && !linesOfType("transaction").isEmpty()) {
       warnings.add(
           "The former primary was seen to stop, and the failover kept every commit that a standby had confirmed. Clients saw these transactions succeed only if they disabled synchronous commit or canceled its wait.");
+    }
+    if (isFromStandby() && !linesOfType("transaction").isEmpty()) {
+      warnings.add(
+          "This node was a standby, so the former primary may have lost more. Other reports of this incident can list the same transactions. Restore rows only from the report with the most transactions.");
     }
     if (!tracesRows() && !linesOfType("row_count").isEmpty()) {
       warnings.add(

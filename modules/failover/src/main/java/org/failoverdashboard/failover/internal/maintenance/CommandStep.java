@@ -69,7 +69,7 @@ final class CommandStep {
   void execute() throws InterruptedException {
     if (run.currentStep().state() == StepState.PENDING) {
       run.await(JobRun.READY_TIMEOUT, this::findBlocker);
-      if (action != StepAction.REBUILD && !prepareRestart()) {
+      if (!action.rebuilds() && !prepareRestart()) {
         run.recordOutput("Skipped, because no restart is pending.");
         return;
       }
@@ -96,9 +96,7 @@ final class CommandStep {
 
   private Optional<String> findBlocker(ClusterObservations observations) {
     NodeObservations node = run.stepNode(observations);
-    if (action != StepAction.REBUILD
-        && node.node().maintenance()
-        && !MaintenanceJob.holds(node.node())) {
+    if (!action.rebuilds() && node.node().maintenance() && !MaintenanceJob.holds(node.node())) {
       throw new StepException(
           "A user has put " + nodeName + " in maintenance. End it, then resume the job.");
     }
@@ -144,7 +142,7 @@ final class CommandStep {
           StepState.RUNNING,
           run.progress()
               .withServerStart(node.lastKnown().map(ServerState::startedAt).orElse(null)));
-      if (action == StepAction.REBUILD) {
+      if (action.rebuilds()) {
         rebuildNode(observations, node);
       } else {
         restartNode(node.node());
@@ -180,18 +178,18 @@ final class CommandStep {
 
   private void rebuildNode(ClusterObservations observations, NodeObservations node)
       throws InterruptedException {
+    RejoinAction.Request request =
+        new RejoinAction.Request(
+            observations.cluster(),
+            node.node(),
+            observations.primary().orElseThrow().node(),
+            StandbyNameResolver.of(node, observations),
+            null,
+            true);
     RejoinAction.Result result =
-        context
-            .rejoin()
-            .rebuild(
-                new RejoinAction.Request(
-                    observations.cluster(),
-                    node.node(),
-                    observations.primary().orElseThrow().node(),
-                    StandbyNameResolver.of(node, observations),
-                    null,
-                    true),
-                this::pollWhileRunning);
+        action == StepAction.REWIND
+            ? context.rejoin().rewind(request, this::pollWhileRunning)
+            : context.rejoin().rebuild(request, this::pollWhileRunning);
     run.recordOutput(result.output());
     if (result.outdated()) {
       throw new StepException(
@@ -219,7 +217,7 @@ final class CommandStep {
       }
       lastPollNanos = context.time().nanoTime();
     }
-    return action != StepAction.REBUILD || !run.isCanceled();
+    return !action.rebuilds() || !run.isCanceled();
   }
 
   /** Maintenance can block a failover, which must not wait for a slow restart command. */
@@ -234,7 +232,7 @@ final class CommandStep {
   }
 
   private void reportCopyProgress() {
-    if (action == StepAction.REBUILD) {
+    if (action.rebuilds()) {
       Optional<CopyProgress> copy =
           run.observe()
               .observations()
@@ -309,7 +307,7 @@ final class CommandStep {
       throw new StepException(
           nodeName + " started as a primary. Check that the command keeps standby.signal.");
     }
-    if (action == StepAction.REBUILD) {
+    if (action.rebuilds()) {
       context
           .slots()
           .restore(node.node(), run.observe().observations().primary().orElseThrow().node());
@@ -317,7 +315,7 @@ final class CommandStep {
     if (!MaintenanceRules.isDelayed(node)) {
       run.awaitCatchUp(commandTimeout(), it -> it.name().equals(nodeName));
     }
-    if (action == StepAction.REBUILD) {
+    if (action.rebuilds()) {
       context.releaseRebuiltNode(cluster, node.node());
     }
   }
@@ -334,7 +332,7 @@ final class CommandStep {
   }
 
   private Duration commandTimeout() {
-    return action == StepAction.REBUILD
+    return action.rebuilds()
         ? context.rejoin().limit()
         : context.commands().timeout(Hook.RESTART, cluster);
   }

@@ -171,8 +171,7 @@ final class JobPlanner {
               steps.stream()
                   .anyMatch(step ->
                       step.node().equals(check.node())
-                          && check.blocksJob(
-                              step.action() == StepAction.REBUILD ? primary.name() : null)))
+                          && check.blocksJob(step.action().rebuilds() ? primary.name() : null)))
           .map(check ->
               "%s failed the check of its %s: %s. Run failover setup %s."
                   .formatted(check.node(), check.label(), check.detail(), primary.address()))
@@ -193,8 +192,18 @@ final class JobPlanner {
     }
     if (!context.rejoin().isAvailable(node.node())) {
       blockers.add(NO_REJOIN_MESSAGE);
+    } else if (request.rewind() && !context.rejoin().runsScript(node.node())) {
+      blockers.add(
+          "The rejoin command is not known to save the diverged WAL. Run failover setup, or save the rows that exist only on %s and rebuild it with a full copy."
+              .formatted(name));
     }
-    steps.add(StepAction.REBUILD.on(name));
+    if (request.rewind()
+        && (observations.primaryDataReplaced() || JobContext.awaitsRebuild(node.node()))) {
+      blockers.add(
+          "The primary was upgraded or restored, so %s cannot be rewound. Rebuild it with a full copy."
+              .formatted(name));
+    }
+    steps.add((request.rewind() ? StepAction.REWIND : StepAction.REBUILD).on(name));
     Node primary = observations.primary().orElseThrow().node();
     String size =
         context
@@ -203,7 +212,11 @@ final class JobPlanner {
             .map(bytes -> " (" + UnitFormat.bytes(bytes) + ")")
             .orElse("");
     measuredWarnings.add(
-        "Any data on " + name + " is replaced with a copy of the primary" + size + ".");
+        (request.rewind() ? "Only if a rewind is impossible, the data on " : "Any data on ")
+            + name
+            + " is replaced with a copy of the primary"
+            + size
+            + ".");
     if (observations.primaryDataReplaced()) {
       warnings.add(
           "This accepts the upgraded or restored data of %s, and routes clients to it. Check that data first. Each standby stays in maintenance until you rebuild it."
@@ -216,7 +229,12 @@ final class JobPlanner {
                 suspicion
                     + ". Compare the data of both nodes first: the rebuild keeps only that of the primary."));
     if (observations.fork(node).isPresent() || observations.replaced().contains(node.node().id())) {
-      warnings.add(name + " may hold rows that the primary lacks. Save them first.");
+      warnings.add(
+          name
+              + " may hold rows that the primary lacks. "
+              + (request.rewind()
+                  ? "They are saved on its host, and then removed from the database."
+                  : "Save them first."));
     }
     if (node.node().maintenance() && !JobContext.awaitsRebuild(node.node())) {
       warnings.add(name + " stays in maintenance afterwards.");

@@ -181,8 +181,7 @@ final class JobRun {
           || hasElapsed(startNanos, Duration.ofSeconds(10))) {
         requireNotCanceled();
       }
-      if (observed.observations().cluster().paused()
-          && currentStep().action() != StepAction.REBUILD) {
+      if (observed.observations().cluster().paused() && !currentStep().action().rebuilds()) {
         throw new StepException("The cluster was paused. Resume it, then resume the job.");
       }
       if (hasElapsed(startNanos, timeout)) {

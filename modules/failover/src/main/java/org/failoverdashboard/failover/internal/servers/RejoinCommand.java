@@ -124,9 +124,15 @@ public final class RejoinCommand {
       return RejoinCommand.this.isAvailable(node);
     }
 
+    /** A user's script that merely takes the same arguments may ignore the requirement. */
+    @Override
+    public boolean savesDivergedWal(Node node) {
+      return hasHostAccess(node) || passesOptions;
+    }
+
     @Override
     public boolean canStop(Node node) {
-      return hasHostAccess(node) || callsScript();
+      return runsScript(node);
     }
 
     @Override
@@ -235,13 +241,18 @@ public final class RejoinCommand {
 
   /** Other commands keep their arguments, because additional ones could break them. */
   private List<String> requirementOptions(Node node, Requirement requirement) {
-    return (hasHostAccess(node) || callsScript()) && requirement != Requirement.NONE
+    return runsScript(node) && requirement != Requirement.NONE
         ? List.of("--require", requirement.name().toLowerCase(Locale.ROOT).replace('_', '-'))
         : List.of();
   }
 
   public boolean isAvailable(Node node) {
     return !commandTemplate.isEmpty() || hasHostAccess(node);
+  }
+
+  /** Whether the node's command takes the arguments of rejoin.sh. */
+  public boolean runsScript(Node node) {
+    return hasHostAccess(node) || callsScript();
   }
 
   private boolean hasHostAccess(Node node) {
@@ -273,6 +284,12 @@ public final class RejoinCommand {
   public Result rebuild(Request request, BooleanSupplier shouldContinue)
       throws InterruptedException {
     return run(request, Requirement.BASE_BACKUP, shouldContinue);
+  }
+
+  /** Like {@link #rebuild}, but saves the diverged WAL and copies only if it cannot rewind. */
+  public Result rewind(Request request, BooleanSupplier shouldContinue)
+      throws InterruptedException {
+    return run(request, Requirement.SAVE_DIVERGED, shouldContinue);
   }
 
   Result run(Request request) throws InterruptedException {

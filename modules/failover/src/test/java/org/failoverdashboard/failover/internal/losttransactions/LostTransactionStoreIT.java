@@ -144,6 +144,33 @@ class LostTransactionStoreIT {
     }
   }
 
+  @Test
+  void reportOfAStandbyBelongsToTheFailoverThatLostItsTransactions(@TempDir Path directory)
+      throws SQLException {
+    try (ControlPostgres control = new ControlPostgres(directory)) {
+      DataSource database = control.dataSource();
+      Sql.update(database, "insert into cluster (id, name, policy) values (?, 'orders', '{}')", ID);
+      Sql.update(database, LOSSLESS_FAILOVER_SQL);
+      List<DomainEvent> emittedEvents = new ArrayList<>();
+      LostTransactionStore store = store(database, new ArrayList<>(), emittedEvents);
+      Node node = rejoinRequest().node();
+      var rejoin =
+          new RejoinAction.Request(rejoinRequest().cluster(), node, node, "old", null, true);
+      String report = REPORT.replace("\"days\":30", "\"days\":30,\"standby\":true");
+
+      store.save(rejoin, report);
+      Sql.update(database, "update failover set nothing_lost = false");
+      store.save(rejoin, REPORT);
+      store.save(rejoin, report.replace("\"timeline\":1", "\"timeline\":2"));
+      store.save(rejoin, report.replace("\"transactions\":2", "\"transactions\":0"));
+      assertThat(store.reports(ID)).isEmpty();
+
+      store.save(rejoin, report);
+      assertThat(store.download(ID, TABLE_ID, ADMIN)).isPresent();
+      assertThat(emittedEvents.getFirst().payload()).containsEntry("standby", true);
+    }
+  }
+
   private static void storeEvent(DataSource database, String type, String payload, int ageDays)
       throws SQLException {
     Sql.update(

@@ -107,7 +107,9 @@ class OperationParentMigrationIT {
         """,
         JOB,
         CLUSTER,
-        json(new JobRequest(JobKind.RESTART, "upgrade", null, false, false, false, List.of())),
+        json(
+            new JobRequest(
+                JobKind.RESTART, "upgrade", null, false, false, false, List.of(), false)),
         json(new JobProgress("primary", "primary", List.of(step), null, false, "", null)));
   }
 

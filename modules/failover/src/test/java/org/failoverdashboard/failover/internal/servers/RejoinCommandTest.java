@@ -65,6 +65,15 @@ class RejoinCommandTest {
   }
 
   @Test
+  void trustsOnlyADeclaredScriptToSaveDivergedWal() {
+    String template = "rejoin {node} {primary_host} {primary_port}";
+
+    assertThat(command(template).in(Thread::new).savesDivergedWal(oldPrimary)).isFalse();
+    assertThat(command(template + " {script_options}").in(Thread::new).savesDivergedWal(oldPrimary))
+        .isTrue();
+  }
+
+  @Test
   void doesNotRunAUsersCommandWhileThePrimaryServes() {
     RejoinAction action = command("rejoin {node} {primary_host} {primary_port}").in(Thread::new);
 

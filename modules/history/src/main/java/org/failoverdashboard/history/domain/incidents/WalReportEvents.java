@@ -28,14 +28,25 @@ final class WalReportEvents {
         .isPresent();
   }
 
-  /** Returns null if no report counts any. A node's later report replaces its earlier one. */
+  /**
+   * Returns null if no report counts any. A node's later report replaces its earlier one. A standby
+   * has only transactions that a former primary had too.
+   */
   static @Nullable Long lostTransactions(List<DomainEvent> events) {
-    Map<String, Long> countsByNode = new HashMap<>();
+    Map<String, DomainEvent> reportsByNode = new HashMap<>();
     events.stream()
         .filter(WalReportEvents::reportsLoss)
-        .forEach(
-            it -> countsByNode.put(String.valueOf(it.payload().get("node")), transactions(it)));
-    long total = countsByNode.values().stream().mapToLong(Long::longValue).sum();
+        .forEach(it -> reportsByNode.put(String.valueOf(it.payload().get("node")), it));
+    long onPrimaries = 0;
+    long onStandby = 0;
+    for (DomainEvent report : reportsByNode.values()) {
+      if (Boolean.TRUE.equals(report.payload().get("standby"))) {
+        onStandby = Math.max(onStandby, transactions(report));
+      } else {
+        onPrimaries += transactions(report);
+      }
+    }
+    long total = Math.max(onPrimaries, onStandby);
     return total == 0 ? null : Long.valueOf(total);
   }
 

@@ -71,6 +71,18 @@ class IncidentClosureTest {
   }
 
   @Test
+  void transactionsThatAStandbyAlsoReportsCountOnce() {
+    DomainEvent standby =
+        event(
+            WalReportEvents.TYPE,
+            Map.of("node", "near", "standby", true, "transactions", 90, "loss_unreviewed", true));
+
+    assertThat(unverifiedFailover(standby).lostTransactions()).isEqualTo(90);
+    assertThat(unverifiedFailover(standby, report("old", 100, true)).lostTransactions())
+        .isEqualTo(100);
+  }
+
+  @Test
   void lossNeedsAReviewOnceNoReportCanFollow() {
     DomainEvent rejoined = events.phaseEvent(id, IncidentPhase.REJOINED, 50, Map.of());
 
