@@ -176,6 +176,16 @@ class ChangeCommandsTest extends ClientFixture {
   }
 
   @Test
+  void rebuildAsksForARewindOnlyWithItsOption() {
+    respond("/clusters/billing/nodes/b/rebuild", "200 {'blockers':[]}");
+
+    run(0, "rebuild billing b --rewind --dry-run");
+    assertThat(requests.getLast().body()).contains("'rewind':true");
+    run(0, "rebuild billing b --dry-run");
+    assertThat(requests.getLast().body()).doesNotContain("rewind");
+  }
+
+  @Test
   void showsTheOutputOfAFailedRestartAndResumesIt() {
     String failedJob =
         "{'id':'3','cluster':'billing','kind':'RESTART','state':'FAILED','steps':[{'state':'FAILED','node':'b','output':'no such unit'}]}";

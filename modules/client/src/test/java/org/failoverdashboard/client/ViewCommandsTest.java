@@ -16,6 +16,17 @@ class ViewCommandsTest extends ClientFixture {
       """;
 
   @Test
+  void readinessSaysWhichOutagesTheRetainedWalCovers() {
+    respond(
+        "/clusters/billing/readiness",
+        "200 {'verdict':{'state':'READY'},'wal_coverage':[{'summary':'One.'},{'summary':'Two.'}]}");
+
+    run(0, "readiness billing");
+
+    assertThat(out).contains("\nRetained WAL: One.\nRetained WAL: Two.");
+  }
+
+  @Test
   void listsOneRowPerCluster() {
     respond("/status", "200 {'clusters':[" + CLUSTER + "]}");
     respond("/readiness", "200 {'items':[{'cluster':'billing','verdict':{'state':'NOT_READY'}}]}");

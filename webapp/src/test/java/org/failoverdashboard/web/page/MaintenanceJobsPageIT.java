@@ -48,7 +48,12 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
     dashboardBrowser.signIn("/clusters/catalog").awaitLive();
     page.getByLabel("Actions for " + standby.name()).click();
     page.locator(".menu[open] [data-do=rebuild]").click();
-    submit("is replaced with a copy", "REBUILD");
+    Locator dialog = page.locator("dialog[open]");
+    dialog.getByLabel("Method").selectOption("rewind");
+    assertThat(dialog.locator(".job-plan")).containsText("Save the diverged WAL");
+    dialog.getByLabel("Method").selectOption("rebuild");
+    submit("from a base backup", "REBUILD");
+    assertThat(page.locator(".coverage [data-key=wal]")).containsText("can be absent");
 
     assertThat(standby.streamsFrom(primary)).isTrue();
     assertThat(dashboardBrowser.errors()).isEmpty();
