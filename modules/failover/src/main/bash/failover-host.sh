@@ -3,6 +3,7 @@
 # docs/operations/setup.md. PORT selects the local server, whose settings are in /etc/failover-host/PORT.conf.
 #
 #   failover-host PORT check [HOST:PORT...]    tests this host and its logins to other nodes, and changes nothing
+#   failover-host PORT check --on-approval=HOST:PORT,... [HOST:PORT...]    also saves that list for the guard
 #   failover-host --version
 #   failover-host PORT restart
 #   failover-host PORT rejoin NODE PRIMARY_HOST PRIMARY_PORT APPLICATION_NAME [--require FEATURE] [--dry-run]
@@ -122,7 +123,11 @@ SQL
 }
 
 check() {
-  local peer
+  local peer on_approval=''
+  if [[ ${1-} == --on-approval=* ]]; then
+    on_approval=$1
+    shift
+  fi
   printf 'version\t%s\n' "$(cat "$self" "$rejoin" | sha256sum | cut -d ' ' -f 1)"
   for peer; do
     run_check replication_login "$peer" login "$peer" "$REPLICATION dbname=replication replication=true" IDENTIFY_SYSTEM &
@@ -134,6 +139,7 @@ check() {
   primary_version() { data_version; }
   run_check script '' find_server
   find_server >/dev/null 2>&1
+  [ -z "$on_approval" ] || save_approval_peers "${on_approval#*=}" || true
   for peer; do
     run_check streaming_login "$peer" check_streaming "$peer" &
     run_check rejoin "$peer" check_rejoin "$peer" &

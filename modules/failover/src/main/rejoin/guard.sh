@@ -8,6 +8,7 @@
 #   streaming       a standby streams from the server
 #   contact         most of the instances that the guard has seen are probing the server
 #   all_peers       every other node responds, and none can have replaced the server
+#   missing_peer    a node that can replace the server on approval, and does not respond
 #   later_peer      a node that was seen on a later timeline since the fence was written
 #   successor       such a node that accepts writes
 #   expired         the server has run with the fence for GUARD_SECONDS
@@ -33,6 +34,9 @@ choose_guard_action() {
     choose unfence 'the server is a standby'
   elif has later_peer; then
     choose keep "${fact[later_peer]} is on a later timeline, and may have replaced this server"
+  elif has missing_peer; then
+    # The standbys that were lost together with this server confirm its commits, although it was replaced.
+    choose keep "${fact[missing_peer]} does not respond, and may have been promoted on approval"
   elif has confirmed; then
     choose unfence 'the synchronous standbys stream from this server'
   elif has all_peers && has streaming; then
@@ -47,6 +51,13 @@ choose_guard_action() {
 }
 
 other_peers() { xargs -n 1 <<<"$PEERS" | without_lines "$OWN_ADDRESS" | grep . || true; }
+
+# The instances send this list with each host check, because it follows from the policy.
+save_approval_peers() { # HOST:PORT,...
+  if [ -z "$1" ]; then remove "$state.approval"; elif [ "$(approval_peers)" != "$1" ]; then write_file "$state.approval" "$1"; fi
+}
+
+approval_peers() { cat "$state.approval" 2>/dev/null || true; }
 
 fence_kind() {
   local text=''
@@ -113,12 +124,13 @@ identify_peer() {
 }
 
 examine_peers() {
-  local peer peer_system peer_timeline peer_read_only own harmless=0
-  fact[successor]='' fact[all_peers]=''
+  local peer peer_system peer_timeline peer_read_only own harmless=0 responding=' ' on_approval
+  fact[successor]='' fact[all_peers]='' fact[missing_peer]=''
   read_control || return 0
   own=$(own_timeline)
   while read -r peer_system peer_timeline peer_read_only peer; do
     [ "$peer_system" = "$(control 'Database system identifier')" ] || continue
+    responding+="$peer "
     if ((peer_timeline > own)); then
       [ "$peer_read_only" = on ] || fact[successor]=$peer
       if is fence guard && ! has later_peer && write_file "$state.guard" "$guarded_list"$'\n'"$peer"; then fact[later_peer]=$peer; fi
@@ -127,6 +139,10 @@ examine_peers() {
     fi
   done < <(for peer in "${peers[@]}"; do identify_peer "$peer" & done; wait)
   ((harmless < ${#peers[@]})) || fact[all_peers]=yes
+  on_approval=$(approval_peers)
+  for peer in "${peers[@]}"; do
+    [[ ,$on_approval, != *",$peer,"* || $responding == *" $peer "* ]] || fact[missing_peer]=$peer
+  done
 }
 
 # A new connection for each poll would fill the server's log.

@@ -26,7 +26,7 @@ require_fenced() { if [ "$(sql a 'show transaction_read_only')" != on ] || commi
 streams() { [ "$(sql a "select count(*) from pg_stat_replication where state = 'streaming'")" = "$1" ]; }
 
 # shellcheck disable=SC2016 # the inner shell expands these
-host_command=(bash -c 'port=$1; . ./rejoin.sh; refuse() { die "$1"; }; find_server; state=$DATA.state; "$2"' - "${ports[a]}")
+host_command=(bash -c 'port=$1; . ./rejoin.sh; refuse() { die "$1"; }; find_server; state=$DATA.state; "${@:2}"' - "${ports[a]}")
 start_guard() { "${host_command[@]}" guard >>guard.log 2>&1 & guard=$!; }
 start_primary() { "${host_command[@]}" fence_before_start && start a; }
 settings() { sort a/postgresql.auto.conf | grep .; }
@@ -103,6 +103,20 @@ synchronous_primary_needs_one_listed_standby() {
   require_fenced
   stop c
   start b
+  await is_writable
+}
+
+returning_site_waits_for_a_standby_that_needs_approval() {
+  configure "synchronous_standby_names = 'ANY 1 (b, c)'"
+  "${host_command[@]}" save_approval_peers "127.0.0.1:${ports[c]}"
+  stop c
+  stop a
+  start_primary
+  await streams 1
+  await logged 'promoted on approval'
+  sleep 8
+  require_fenced
+  start c
   await is_writable
 }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.secrets.Sha256;
 import org.failoverdashboard.common.text.Resources;
@@ -13,6 +14,7 @@ import org.failoverdashboard.core.readiness.HostCheck;
 import org.failoverdashboard.core.readiness.HostCheck.Status;
 import org.failoverdashboard.core.readiness.HostCheck.Subject;
 import org.failoverdashboard.failover.internal.commands.CommandRunner;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
@@ -42,6 +44,18 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
                 .filter(available::contains)
                 .map(peer -> peer.replicationAddress().toString()))
         .toList();
+  }
+
+  /** Also tells the guard which peers can replace this node on approval. */
+  List<String> scriptArguments(Cluster cluster) {
+    List<String> arguments = new ArrayList<>(scriptArguments());
+    arguments.add(
+        1,
+        peers.stream()
+            .filter(peer -> cluster.needsApproval(peer, node.id()))
+            .map(peer -> peer.replicationAddress().toString())
+            .collect(Collectors.joining(",", "--on-approval=", "")));
+    return arguments;
   }
 
   List<HostCheck> parseChecks(CommandRunner.Result result, String output) {

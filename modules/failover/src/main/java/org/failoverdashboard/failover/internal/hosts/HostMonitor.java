@@ -29,6 +29,7 @@ import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -135,7 +136,9 @@ public final class HostMonitor {
       long startNanos = time.nanoTime();
       List<HostCheck> checks =
           new VirtualThreadExecutor(threads)
-                  .begin(topology.access().keySet(), node -> checkHost(node, topology))
+                  .begin(
+                      topology.access().keySet(),
+                      node -> checkHost(node, topology, cluster.cluster()))
                   .await()
                   .values()
                   .stream()
@@ -148,7 +151,8 @@ public final class HostMonitor {
     }
   }
 
-  private List<HostCheck> checkHost(Node node, Topology topology) throws InterruptedException {
+  private List<HostCheck> checkHost(Node node, Topology topology, Cluster cluster)
+      throws InterruptedException {
     HostCheckReport report =
         new HostCheckReport(
             node,
@@ -158,7 +162,7 @@ public final class HostMonitor {
     CommandRunner.Result result =
         script.run(
             node,
-            report.scriptArguments(),
+            report.scriptArguments(cluster),
             CHECK_TIMEOUT,
             () -> output.size() < MAX_OUTPUT_BYTES,
             output::writeBytes);

@@ -9,9 +9,12 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.core.readiness.HostCheck;
 import org.failoverdashboard.core.readiness.HostCheck.Status;
 import org.failoverdashboard.core.readiness.HostCheck.Subject;
+import org.failoverdashboard.failover.internal.Clusters;
 import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.junit.jupiter.api.Test;
 
 class HostCheckReportTest {
@@ -30,6 +33,18 @@ class HostCheckReportTest {
   @Test
   void connectivityCheckIncludesOnlyAvailablePeers() {
     assertThat(report.scriptArguments()).containsExactly("check", "b:5432");
+  }
+
+  @Test
+  void tellsTheGuardWhichPeersNeedApproval() {
+    Node manual = node("c").with(Promotion.MANUAL);
+    Cluster cluster =
+        Clusters.orders(NodeFixtures.id("orders"), List.of(node("a"), node("b"), manual));
+
+    assertThat(
+            new HostCheckReport(node("a"), List.of(node("b"), manual), Set.of(node("b")))
+                .scriptArguments(cluster))
+        .containsExactly("check", "--on-approval=c:5432", "b:5432");
   }
 
   @Test

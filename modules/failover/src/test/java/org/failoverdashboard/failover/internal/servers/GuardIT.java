@@ -25,6 +25,7 @@ class GuardIT {
         "replaced_primary_starts_fenced",
         "missing_standby_delays_an_asynchronous_primary",
         "synchronous_primary_needs_one_listed_standby",
+        "returning_site_waits_for_a_standby_that_needs_approval",
         "isolated_primary_ends_waiting_commits",
         "running_primary_is_fenced_once_its_standbys_have_left",
         "keeps_other_fences"
