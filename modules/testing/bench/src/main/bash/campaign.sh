@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The hosts, disks and network of ./failover bench campaign. Usage: campaign.sh COMMAND [HOST] [ARGUMENT...]
-# A host has its own namespaces and an ext4 disk. Region N is 10.0.N.0/24, and its instance is 10.0.N.2.
+# A host has its own namespaces and an ext4 disk. Region N is 10.0.N.0/24, and its instances start at 10.0.N.2.
 # The campaign runs in the namespace that routes between the hosts, so it also reaches an isolated one.
 set -euo pipefail
 
@@ -173,7 +173,7 @@ create_network() {
   ip address add 10.0.0.1/32 dev lo
   ip route add blackhole 10.0.0.0/16
   nft -f - <<'RULES'
-define instances = { 10.0.1.2, 10.0.2.2, 10.0.3.2 }
+define instances = { 10.0.1.2, 10.0.1.3, 10.0.2.2, 10.0.3.2 }
 define others = { $instances, 10.0.4.2 }
 table ip campaign {
   set offline { type ipv4_addr; }
@@ -252,8 +252,9 @@ case $1 in
   start-haproxy) inside haproxy -W -f "$logs/haproxy.cfg" &>"$logs/haproxy.log" & ;;
   reload-haproxy) inside pkill -USR2 -o haproxy ;;
   power-off) power_off ;;
-  power-on)
+  power-on) # power-on HOST [guarded]: with "guarded", a primary starts fenced, as it does under systemd.
     boot
+    [[ -z $version || ${3-} != guarded ]] || inside /usr/local/bin/failover-host 5432 before-start &>>"$logs/start.log"
     [ -z "$version" ] || inside /usr/sbin/sshd
     start_server
     ;;

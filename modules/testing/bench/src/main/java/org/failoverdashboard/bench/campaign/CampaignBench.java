@@ -22,11 +22,12 @@ import picocli.CommandLine.Option;
  */
 public final class CampaignBench {
   private static final String USAGE =
-      "Usage: ./failover bench campaign [--seed N,...] [--rounds N] [--from-round N] [--instances 3|1] [--no-edits] [--release DIR]. Give up to eight seeds of up to six digits.";
+      "Usage: ./failover bench campaign [--seed N,...] [--rounds N] [--from-round N] [--instances 3|1] [--layout regions|two-sites] [--no-edits] [--release DIR]. Give up to eight seeds of up to six digits.";
 
   private final CommandContext context;
   private final List<Shape> shapes;
   private final int instances;
+  private final boolean twoSites;
   private final int firstRound;
   private final int rounds;
   private final boolean withEdits;
@@ -41,14 +42,23 @@ public final class CampaignBench {
     firstRound = options.fromRound;
     rounds = options.rounds;
     withEdits = !options.noEdits;
-    if (!seeds.matches("\\d{1,6}(,\\d{1,6}){0,7}") || (instances != 1 && instances != 3)) {
+    twoSites = options.layout.equals("two-sites");
+    if (!seeds.matches("\\d{1,6}(,\\d{1,6}){0,7}")
+        || (instances != 1 && instances != 3)
+        || !(twoSites || options.layout.equals("regions"))) {
       throw new LauncherException(USAGE);
     }
-    shapes = Stream.of(seeds.split(",", -1)).map(Long::valueOf).distinct().map(Shape::of).toList();
+    shapes =
+        Stream.of(seeds.split(",", -1))
+            .map(Long::valueOf)
+            .distinct()
+            .map(twoSites ? Shape::ofTwoSites : Shape::of)
+            .toList();
     String release = options.release;
     command =
         "./failover bench campaign --instances "
             + instances
+            + (twoSites ? " --layout two-sites" : "")
             + (withEdits ? "" : " --no-edits")
             + (release.isEmpty() ? "" : " --release '" + release + "'")
             + (firstRound == 1 ? "" : " --from-round " + firstRound);
@@ -66,6 +76,9 @@ public final class CampaignBench {
 
     @Option(names = "--instances")
     int instances = 3;
+
+    @Option(names = "--layout")
+    String layout = "regions";
 
     @Option(names = "--from-round")
     int fromRound = 1;
@@ -89,7 +102,7 @@ public final class CampaignBench {
     context.console().print("Setting up the hosts. Logs and timelines are in " + logs);
     List<ClusterRounds> clusters = new ArrayList<>();
     Sandbox sandbox = new Sandbox(context, "campaign.sh", logs, Duration.ofSeconds(1));
-    try (Installation installation = new Installation(sandbox, instances)) {
+    try (Installation installation = new Installation(sandbox, instanceRegions())) {
       setUp(sandbox, installation)
           .forEach(servers -> clusters.add(new ClusterRounds(context, installation, servers)));
       Workers.inParallel(clusters, ClusterRounds::start);
@@ -109,6 +122,16 @@ public final class CampaignBench {
     context.console().print("All claims held in " + results.size() + " rounds.");
   }
 
+  /**
+   * With two sites, a group has its majority at home, and a single instance runs in a third site.
+   */
+  private List<Integer> instanceRegions() {
+    if (!twoSites) {
+      return List.of(1, 2, 3).subList(0, instances);
+    }
+    return instances == 1 ? List.of(3) : List.of(Shape.HOME, Shape.HOME, Shape.SECOND_SITE);
+  }
+
   private List<ClusterServers> setUp(Sandbox sandbox, Installation installation) {
     List<ClusterServers> clusters = new CopyOnWriteArrayList<>();
     List<Runnable> tasks = new ArrayList<>(List.of(installation::start));
@@ -116,7 +139,7 @@ public final class CampaignBench {
         tasks.add(
             () -> clusters.add(ClusterServers.install(sandbox, shape, shapes.indexOf(shape) + 1))));
     Workers.inParallel(tasks, Runnable::run);
-    PacketDelay.start(List.of(90, 140, 65));
+    PacketDelay.start(List.of(twoSites ? 40 : 90, 140, 65));
     sandbox.run(List.of("delay"));
     installation.protect(clusters);
     return clusters;

@@ -49,7 +49,11 @@ final class Channel implements AutoCloseable {
         alert.at("/labels/alertname").asText(),
         alert.at("/labels/severity").asText().equals("critical"),
         alert.at("/labels/cluster").asText(),
-        alert.at("/annotations/summary").asText(),
+        // Only this alert has its command in the advice.
+        alert.at("/annotations/summary").asText()
+            + (alert.at("/labels/alertname").asText().equals("needs-approval")
+                ? " " + alert.at("/annotations/description").asText()
+                : ""),
         Claims.millis(alert.path("startsAt")),
         Claims.millis(alert.path("endsAt")));
   }

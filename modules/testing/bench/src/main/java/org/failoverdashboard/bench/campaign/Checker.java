@@ -38,6 +38,7 @@ final class Checker {
       Set.of(
           "primary-lost",
           "failover-refused",
+          "needs-approval",
           "no-primary",
           "writes-stalled",
           "failover-unavailable",
@@ -123,6 +124,8 @@ final class Checker {
       case NOTIFICATION -> unreportedOutages();
       case NO_NEEDLESS_FAILOVER -> needlessFailovers();
       case NO_NEEDLESS_COPY -> needlessCopies();
+      case NO_UNAPPROVED_PROMOTION -> new ApprovalChecker(evidence).unapprovedPromotions();
+      case APPROVAL_WORKS -> new ApprovalChecker(evidence).failedRequests();
       case EDIT_KEEPS_COMMITS -> new EditChecker(evidence).stoppedCommits();
       case EDIT_KEEPS_SAFEGUARDS -> new EditChecker(evidence).droppedSafeguards();
       case EDIT_RESPONSE -> new EditChecker(evidence).badResponses();
@@ -188,7 +191,7 @@ final class Checker {
   }
 
   private boolean isReportedLoss(Write write) {
-    return isAsynchronous()
+    return (isAsynchronous() || new ApprovalChecker(evidence).acceptedLossOf(write))
         && evidence.incidents().stream()
             .anyMatch(it ->
                 !it.newPrimary().isEmpty()
@@ -311,7 +314,7 @@ final class Checker {
         .filter(prediction -> !prediction.fulfilled() && isSingle(prediction.fault()))
         .filter(prediction -> !losesProtectionDuring(prediction.fault()))
         .map(prediction ->
-            "writes did not resume after %s of %s, despite: %s"
+            "the prediction for %s of %s did not hold: %s"
                 .formatted(
                     prediction.fault().kind(), prediction.fault().hosts(), prediction.statement()));
   }
@@ -455,10 +458,12 @@ final class Checker {
     return Stream.of(evidence.outcome())
         .filter(_ -> !sharesTimeline)
         .filter(it ->
-            it.copies() > 0 && it.promotions() < 2 && (it.rebuilds() == 0 || !isAsynchronous()))
+            it.copies() > 0
+                && it.promotions().size() < 2
+                && (it.rebuilds() == 0 || !isAsynchronous()))
         .map(it ->
             "%d base backups were started after %d promotions"
-                .formatted(it.copies(), it.promotions()));
+                .formatted(it.copies(), it.promotions().size()));
   }
 
   private static String describe(Gap gap) {

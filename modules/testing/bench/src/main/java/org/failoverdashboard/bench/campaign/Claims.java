@@ -105,13 +105,28 @@ final class Claims {
           case REGION_LOSS -> "REGION";
           default -> "";
         };
+    return coverage(scope).filter(row -> row.path("automatic").asBoolean()).map(JsonNode::toString);
+  }
+
+  /** The row that promises a failover on approval after the loss of the primary's region. */
+  Optional<String> promiseOfApproval() {
+    return coverage("REGION")
+        .filter(row -> row.path("promotion").asText().equals("ON_APPROVAL"))
+        .map(JsonNode::toString);
+  }
+
+  /**
+   * A region that is a whole failure domain has only the domain's row. Rows without a promotion
+   * spare the primary.
+   */
+  private Optional<JsonNode> coverage(String scope) {
     return installation
         .get(path("readiness"))
         .path("coverage")
         .valueStream()
-        .filter(
-            row -> row.path("scope").asText().equals(scope) && row.path("automatic").asBoolean())
-        .map(JsonNode::toString)
+        .filter(row ->
+            row.hasNonNull("promotion")
+                && row.path("scope").asText().replace("DOMAIN", "REGION").equals(scope))
         .findFirst();
   }
 

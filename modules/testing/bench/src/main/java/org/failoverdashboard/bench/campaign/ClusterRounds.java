@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.failoverdashboard.bench.campaign.Evidence.Outcome;
+import org.failoverdashboard.bench.campaign.Evidence.Promotion;
 import org.failoverdashboard.bench.campaign.Evidence.Write;
 import org.failoverdashboard.bench.campaign.Violation.Claim;
 import org.failoverdashboard.launcher.CommandContext;
@@ -84,8 +85,13 @@ final class ClusterRounds implements AutoCloseable {
   Result play(int round, boolean withEdits, Path logs) {
     long start = checkedUntil;
     rebuilt.clear();
-    FaultInjector injector = new FaultInjector(installation, servers, clients, claims, primary);
-    RoundPlan plan = RoundPlan.of(shape().seed(), round, installation.isGroup());
+    Operator operator = new Operator(installation, servers, clients, claims);
+    FaultInjector injector =
+        new FaultInjector(installation, servers, clients, claims, operator, primary);
+    RoundPlan plan =
+        shape().hasTwoSites()
+            ? RoundPlan.ofTwoSites(shape().seed(), round, installation.isGroup())
+            : RoundPlan.of(shape().seed(), round, installation.isGroup());
     EditInjector editor =
         editor(withEdits ? EditPlan.of(shape().seed(), round, plan) : EditPlan.NONE);
     String unhealed = editor.editBeforeFaults() ? awaitHealing(editor) : "";
@@ -96,6 +102,11 @@ final class ClusterRounds implements AutoCloseable {
       unhealed = awaitHealing(editor);
     }
 
+    List<String> actions = new ArrayList<>(injector.actions());
+    if (unhealed.isEmpty() && shape().hasTwoSites() && primary.region() != Shape.HOME) {
+      actions.add(operator.returnHome(primary));
+      unhealed = awaitHealing(editor);
+    }
     Timeline timeline = new Timeline();
     Outcome outcome = inspectServers(unhealed, timeline);
     checkedUntil = workers.now();
@@ -112,6 +123,7 @@ final class ClusterRounds implements AutoCloseable {
             claims.incidentsSince(start),
             installation.channel().since(start, shape().cluster()),
             injector.predictions(),
+            operator.requests(),
             outcome);
     List<Violation> violations = Checker.check(evidence);
     timeline.addEvidence(evidence);
@@ -119,7 +131,7 @@ final class ClusterRounds implements AutoCloseable {
     Path file = logs.resolve("seed-%d-round-%d.txt".formatted(shape().seed(), round));
     timeline.write(
         file,
-        Stream.of(List.of(shape()), injector.actions(), editor.outcomes(), violations)
+        Stream.of(List.of(shape()), actions, editor.outcomes(), violations)
             .flatMap(List::stream)
             .map(Object::toString)
             .toList());
@@ -127,9 +139,9 @@ final class ClusterRounds implements AutoCloseable {
         shape().seed(),
         round,
         (checkedUntil - start) / 1_000,
-        injector.actions(),
+        actions,
         editor.outcomes(),
-        outcome.promotions(),
+        outcome.promotions().size(),
         evidence.writes().stream().filter(Write::acknowledged).count(),
         violations,
         file.toString());
@@ -157,10 +169,12 @@ final class ClusterRounds implements AutoCloseable {
 
   private Outcome inspectServers(String unhealed, Timeline timeline) {
     List<String> lines = new ArrayList<>();
+    List<Promotion> promotions = new ArrayList<>();
     serverLogs.forEach((node, tail) -> {
       String log = tail.read();
       timeline.addServerLog(node, log);
       log.lines().forEach(lines::add);
+      Timeline.promotions(node, log).forEach(promotions::add);
     });
     List<Write> missing =
         clients.firstCommitSince(workers.now() - 10_000).isPresent()
@@ -169,7 +183,7 @@ final class ClusterRounds implements AutoCloseable {
     return new Outcome(
         unhealed,
         missing,
-        lines.stream().filter(line -> line.contains("selected new timeline")).count(),
+        promotions,
         lines.stream().filter(line -> line.contains("replication command: BASE_BACKUP")).count(),
         rebuilt.size());
   }

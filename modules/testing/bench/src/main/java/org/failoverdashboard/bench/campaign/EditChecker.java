@@ -96,7 +96,7 @@ record EditChecker(Evidence evidence) {
         .map(edit -> "%s, and it changed %s".formatted(edit, edit.droppedSafeguards()));
   }
 
-  /** Compares a cluster before and after an import. Returns nothing if it could not be read. */
+  /** Compares a cluster before and after an edit. Returns nothing if it could not be read. */
   static List<String> droppedSafeguards(EditKind kind, JsonNode before, JsonNode after) {
     List<String> dropped = new ArrayList<>();
     if (after.isMissingNode()) {
@@ -112,8 +112,13 @@ record EditChecker(Evidence evidence) {
         dropped.add("maintenance of " + name);
       }
     }
-    if (kind == EditKind.IMPORT_WITHOUT_POLICY) {
-      Stream.of("synchronous_goal", "on_no_standby", "observers_required", "automatic_failover")
+    if (kind == EditKind.IMPORT_WITHOUT_POLICY || kind == EditKind.PARTIAL_POLICY) {
+      Stream.of(
+              "synchronous_goal",
+              "on_no_standby",
+              "observers_required",
+              "automatic_failover",
+              "other_domains")
           .filter(
               field -> !before.path("policy").path(field).equals(after.path("policy").path(field)))
           .forEach(dropped::add);

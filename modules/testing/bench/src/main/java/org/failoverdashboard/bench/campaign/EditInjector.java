@@ -200,8 +200,10 @@ final class EditInjector {
     String version = request.method().equals("POST") ? "" : current.version();
     Answer answer = installation.send(request.method(), request.path(), version, request.body());
     long end = now();
-    boolean isImport =
-        kind == EditKind.IMPORT_STALE_EXPORT || kind == EditKind.IMPORT_WITHOUT_POLICY;
+    boolean omitsSafeguards =
+        kind == EditKind.IMPORT_STALE_EXPORT
+            || kind == EditKind.IMPORT_WITHOUT_POLICY
+            || kind == EditKind.PARTIAL_POLICY;
     return new Edit(
         kind,
         moment,
@@ -210,7 +212,7 @@ final class EditInjector {
         end,
         answer.status(),
         explanation(answer.body()),
-        isImport
+        omitsSafeguards
             ? EditChecker.droppedSafeguards(kind, current.body(), installation.get(saved.path()))
             : List.of(),
         kind == EditKind.UNDO ? end : Evidence.OPEN);

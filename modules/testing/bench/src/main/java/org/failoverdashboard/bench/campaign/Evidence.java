@@ -24,6 +24,7 @@ record Evidence(
     List<Incident> incidents,
     List<Notification> notifications,
     List<Prediction> predictions,
+    List<Request> requests,
     Outcome outcome) {
   /** The end of a fault or a write that is still going on. */
   static final long OPEN = Long.MAX_VALUE / 2;
@@ -155,7 +156,20 @@ record Evidence(
       long opened,
       long ended) {}
 
-  /** The product said before this fault that writes would resume without an operator. */
+  /**
+   * The campaign's own request to promote a named node.
+   *
+   * @param error empty if it succeeded
+   */
+  record Request(String target, boolean isFailover, long start, long end, String error) {}
+
+  /** The moment at which a server's log or a client shows that the node is a primary. */
+  record Promotion(long at, String node) {}
+
+  /**
+   * The product said before this fault that writes would resume without an operator, or that it
+   * would ask for approval.
+   */
   record Prediction(Fault fault, String statement, boolean fulfilled) {}
 
   /**
@@ -166,7 +180,11 @@ record Evidence(
    * @param rebuilds how many copies the operator requested on the product's advice
    */
   record Outcome(
-      String unhealed, List<Write> missing, long promotions, long copies, int rebuilds) {}
+      String unhealed,
+      List<Write> missing,
+      List<Promotion> promotions,
+      long copies,
+      int rebuilds) {}
 
   /** The edits that were in effect at some time in that period. */
   Stream<Edit> editsInEffect(long from, long to) {

@@ -16,9 +16,10 @@ import java.util.stream.Stream;
 import org.failoverdashboard.bench.campaign.Evidence.Fault;
 import org.failoverdashboard.bench.campaign.Evidence.Prediction;
 import org.failoverdashboard.bench.campaign.RoundPlan.PlannedFault;
+import org.failoverdashboard.bench.campaign.RoundPlan.Response;
 import org.failoverdashboard.bench.campaign.RoundPlan.Target;
-import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.launcher.CommandContext;
+import org.jspecify.annotations.Nullable;
 
 /** Executes the plan of one round. */
 final class FaultInjector {
@@ -29,6 +30,7 @@ final class FaultInjector {
   private final ClusterServers servers;
   private final RecordingClients clients;
   private final Claims claims;
+  private final Operator operator;
   private final Host primary;
   private final Queue<Prediction> predictions = new ConcurrentLinkedQueue<>();
   private final Queue<String> actions = new ConcurrentLinkedQueue<>();
@@ -41,7 +43,9 @@ final class FaultInjector {
       ClusterServers servers,
       RecordingClients clients,
       Claims claims,
+      Operator operator,
       Host primary) {
+    this.operator = operator;
     this.context = primary.context();
     this.installation = installation;
     this.servers = servers;
@@ -68,6 +72,10 @@ final class FaultInjector {
       actions.add("HAProxy reload");
     }
     PlannedFault first = plan.faults().getFirst();
+    if (plan.response() != Response.NONE) {
+      loseSite(first, plan.response());
+      return;
+    }
     Optional<String> promise = plan.faults().size() == 1 ? promise(first) : Optional.empty();
     List<Runnable> tasks = new ArrayList<>();
     plan.faults().stream().skip(1).forEach(fault -> tasks.add(atStep(fault)));
@@ -79,6 +87,32 @@ final class FaultInjector {
       }
     });
     Workers.inParallel(tasks, Runnable::run);
+  }
+
+  /**
+   * In a third of these rounds the site's members stay, so that the leader asks for the approval.
+   */
+  private void loseSite(PlannedFault planned, Response response) {
+    boolean withMembers = planned.choice() % 3 > 0;
+    Optional<String> promise = claims.promiseOfApproval();
+    List<Host> hosts =
+        affected(planned.kind(), primary).stream()
+            .filter(host -> withMembers || servers.nodes().contains(host))
+            .toList();
+    Fault fault = begin(planned, hosts);
+    if (fault == null) {
+      return;
+    }
+    long injected = startFault(planned, fault, hosts);
+    Optional<String> alert = operator.awaitApprovalAlert(injected);
+    actions.add(
+        alert
+            .map(summary ->
+                response == Response.APPROVE ? operator.approve(summary) : "not approved")
+            .orElse("no alert asked for approval"));
+    Fault ended = endFault(planned, fault, hosts, injected);
+    promise.ifPresent(
+        statement -> predictions.add(new Prediction(ended, statement, alert.isPresent())));
   }
 
   private Optional<String> promise(PlannedFault fault) {
@@ -123,20 +157,16 @@ final class FaultInjector {
         candidates.isEmpty()
             ? candidates
             : affected(kind, candidates.get(planned.choice() % candidates.size()));
-    Fault fault =
-        hosts.isEmpty() ? null : installation.faults().begin(kind, hosts, now()).orElse(null);
+    Fault fault = begin(planned, hosts);
     if (fault == null) {
-      actions.add("no free host: " + planned);
       return;
     }
     if (kind == FaultKind.SWITCHOVER) {
-      actions.add("SWITCHOVER " + switchOver());
+      actions.add("SWITCHOVER " + operator.switchOver(""));
       installation.faults().end(fault, now());
       return;
     }
-    Workers.inParallel(hosts, host -> host.run(kind.start));
-    actions.add(planned + " " + fault.hosts());
-    long injected = now();
+    long injected = startFault(planned, fault, hosts);
     boolean recovered =
         promise.isPresent()
             && context.await(
@@ -146,29 +176,36 @@ final class FaultInjector {
                     planned.target() == Target.PRIMARY
                         ? clients.firstCommitSince(injected).isPresent()
                         : installation.commits());
-    context.pause(Duration.ofMillis(Math.max(0, injected + planned.duration().toMillis() - now())));
-    long end = now();
-    Workers.inParallel(hosts, host -> host.run(kind.end));
-    Fault ended = installation.faults().end(fault, end);
+    Fault ended = endFault(planned, fault, hosts, injected);
     promise.ifPresent(statement -> predictions.add(new Prediction(ended, statement, recovered)));
   }
 
-  private String switchOver() {
-    DashboardClient.Answer answer =
-        installation.post(claims.path("switchover"), "{\"reason\": \"fault campaign\"}");
-    if (answer.status() >= 300) {
-      return "refused: " + answer.body().path("detail").asText();
+  /** Reserves the hosts. Returns null if one has another fault. */
+  private @Nullable Fault begin(PlannedFault planned, List<Host> hosts) {
+    Fault fault =
+        hosts.isEmpty()
+            ? null
+            : installation.faults().begin(planned.kind(), hosts, now()).orElse(null);
+    if (fault == null) {
+      actions.add("no free host: " + planned);
     }
-    String path = "/api/v1/operations/" + answer.body().at("/operation/id").asText();
-    context.await(
-        Duration.ofMinutes(3),
-        Duration.ofSeconds(1),
-        () -> {
-          DashboardClient.Answer operation = installation.send("GET", path, "", "");
-          // Deleting a cluster also deletes its operations.
-          return operation.status() == 404 || operation.body().hasNonNull("ended_at");
-        });
-    return installation.get(path).path("state").asText("with an unknown result");
+    return fault;
+  }
+
+  /** Returns when the fault was in effect on all hosts. */
+  private long startFault(PlannedFault planned, Fault fault, List<Host> hosts) {
+    Workers.inParallel(hosts, host -> host.run(planned.kind().start));
+    actions.add(planned + " " + fault.hosts());
+    return now();
+  }
+
+  private Fault endFault(PlannedFault planned, Fault fault, List<Host> hosts, long injected) {
+    context.pause(Duration.ofMillis(Math.max(0, injected + planned.duration().toMillis() - now())));
+    long end = now();
+    // A standby that returns with its former primary would confirm that primary's commits.
+    boolean guarded = planned.kind() == FaultKind.REGION_LOSS && servers.shape().hasTwoSites();
+    Workers.inParallel(hosts, host -> host.run(planned.kind().end + (guarded ? " guarded" : "")));
+    return installation.faults().end(fault, end);
   }
 
   private List<Host> candidates(PlannedFault fault, Host actor) {

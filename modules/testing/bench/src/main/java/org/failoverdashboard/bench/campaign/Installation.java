@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,10 +16,12 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.campaign.Shape.Manual;
 import org.failoverdashboard.bench.regions.Sandbox;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.LabException;
@@ -39,11 +42,19 @@ final class Installation implements AutoCloseable {
   private String haproxyConfiguration = "";
   private final AtomicLong reloads = new AtomicLong();
 
-  Installation(Sandbox sandbox, int instances) {
+  /**
+   * @param regions the region of each instance
+   */
+  Installation(Sandbox sandbox, List<Integer> regions) {
     this.sandbox = sandbox;
     members =
-        IntStream.rangeClosed(1, instances)
-            .mapToObj(region -> new Host(sandbox, "member" + region, region, 2))
+        IntStream.range(0, regions.size())
+            .mapToObj(index ->
+                new Host(
+                    sandbox,
+                    "member" + (index + 1),
+                    regions.get(index),
+                    2 + Collections.frequency(regions.subList(0, index), regions.get(index))))
             .toList();
     clients =
         members.stream()
@@ -118,20 +129,28 @@ final class Installation implements AutoCloseable {
             "--client-address=" + haproxy.address());
     String path = "/api/v1/clusters/" + shape.cluster() + "/policy";
     // The cool-down would allow only one failover a minute.
+    change(
+        path,
+        policy -> {
+          if (shape.hasTwoSites()) {
+            policy.put(
+                "other_domains", shape.manual() == Manual.OTHER_DOMAINS ? "manual" : "automatic");
+          }
+          return policy.put("cool_down_ms", 0).put("observers_required", isGroup() ? 2 : 1);
+        });
+    cluster.nodes().stream()
+        .filter(node -> shape.manual() == Manual.PROMOTION && node.region() == Shape.SECOND_SITE)
+        .map(node -> "/api/v1/clusters/" + shape.cluster() + "/nodes/" + node.name())
+        .forEach(node -> change(node, it -> it.put("promotion", "manual")));
+  }
+
+  private void change(String path, UnaryOperator<ObjectNode> edit) {
     await(
-        "the policy of " + shape.cluster(),
+        "the change of " + path,
         () -> {
           DashboardClient.Answer current = api().send("GET", path, "");
-          return current.body() instanceof ObjectNode policy
-              && api()
-                      .replace(
-                          path,
-                          current.version(),
-                          policy
-                              .put("cool_down_ms", 0)
-                              .put("observers_required", isGroup() ? 2 : 1)
-                              .toString())
-                      .status()
+          return current.body() instanceof ObjectNode object
+              && api().replace(path, current.version(), edit.apply(object).toString()).status()
                   < 300;
         });
   }
@@ -197,7 +216,7 @@ final class Installation implements AutoCloseable {
     return clients.get(members.indexOf(steadiestMember()));
   }
 
-  private Host steadiestMember() {
+  Host steadiestMember() {
     return members.stream().min(Comparator.comparing(faults::lastEnd)).orElseThrow();
   }
 

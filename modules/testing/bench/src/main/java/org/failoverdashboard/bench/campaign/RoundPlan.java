@@ -12,7 +12,16 @@ import java.util.random.RandomGenerator;
  *
  * @param reload whether HAProxy is reloaded first, while sessions are open
  */
-record RoundPlan(boolean reload, List<PlannedFault> faults) {
+record RoundPlan(boolean reload, List<PlannedFault> faults, Response response) {
+  /** What the operator does during the first fault. */
+  enum Response {
+    NONE,
+    /** Runs the command of the alert that asks for approval. */
+    APPROVE,
+    /** Receives that alert, and waits for the site to return. */
+    WAIT
+  }
+
   enum Target {
     /** At the start of the round. */
     PRIMARY,
@@ -99,7 +108,21 @@ record RoundPlan(boolean reload, List<PlannedFault> faults) {
                 List.of(Target.PRIMARY, Target.PRIMARY, Target.ACTOR)));
       }
     }
-    return new RoundPlan(reload, faults);
+    return new RoundPlan(reload, faults, Response.NONE);
+  }
+
+  /** Two of five rounds lose the home site. */
+  static RoundPlan ofTwoSites(long seed, int round, boolean group) {
+    RoundPlan usual = of(seed, round, group);
+    RandomGenerator random =
+        new SplittableRandom(new SplittableRandom(seed ^ Shape.SITES_STREAM).nextLong() + round);
+    return random.nextInt(5) >= 2
+        ? usual
+        : new RoundPlan(
+            usual.reload(),
+            List.of(
+                draw(random, Step.START, List.of(FaultKind.REGION_LOSS), List.of(Target.PRIMARY))),
+            random.nextInt(3) == 0 ? Response.WAIT : Response.APPROVE);
   }
 
   private static PlannedFault draw(

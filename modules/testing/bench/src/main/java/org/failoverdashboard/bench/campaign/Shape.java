@@ -13,12 +13,33 @@ import java.util.random.RandomGenerator;
  * @param regions the region of each node; the first node starts as the primary
  */
 record Shape(
-    long seed, int version, List<Integer> regions, Durability durability, Set<Trait> traits) {
+    long seed,
+    int version,
+    List<Integer> regions,
+    Durability durability,
+    Set<Trait> traits,
+    Manual manual) {
+  static final int HOME = 1;
+  static final int SECOND_SITE = 2;
+
+  /** Separates the random numbers of two sites from those of the other layout. */
+  static final long SITES_STREAM = 0x7369746573L;
+
+  /** The setting that makes a failover wait for approval. */
+  enum Manual {
+    NONE,
+    /** {@code other_domains: manual}. */
+    OTHER_DOMAINS,
+    /** {@code promotion: manual} on each node of the second site. */
+    PROMOTION
+  }
+
   enum Durability {
     REGION("--durability region --on-no-standby block"),
     NODE("--durability node --on-no-standby block"),
     NODE_OR_CONTINUE("--durability node --on-no-standby continue"),
-    ASYNC("--durability async");
+    ASYNC("--durability async"),
+    DOMAIN("--durability domain --on-no-standby block");
 
     final String setupOptions;
 
@@ -73,7 +94,24 @@ record Shape(
         version,
         offsets.stream().map(offset -> (firstRegion + offset) % 3 + 1).toList(),
         durability,
-        traits);
+        traits,
+        Manual.NONE);
+  }
+
+  /** Two nodes at home, and one or two in the second site. */
+  static Shape ofTwoSites(long seed) {
+    Shape base = of(seed);
+    RandomGenerator random = new SplittableRandom(seed ^ SITES_STREAM);
+    return new Shape(
+        seed,
+        base.version(),
+        List.of(HOME, HOME, SECOND_SITE, SECOND_SITE).subList(0, 3 + random.nextInt(2)),
+        pick(
+            random,
+            List.of(
+                Durability.NODE, Durability.NODE_OR_CONTINUE, Durability.DOMAIN, Durability.ASYNC)),
+        base.traits(),
+        pick(random, List.of(Manual.OTHER_DOMAINS, Manual.OTHER_DOMAINS, Manual.PROMOTION)));
   }
 
   static <T> T pick(RandomGenerator random, List<T> values) {
@@ -82,6 +120,24 @@ record Shape(
 
   String cluster() {
     return "s" + seed;
+  }
+
+  boolean hasTwoSites() {
+    return manual != Manual.NONE;
+  }
+
+  /** Whether the node may replace that primary only as the target of a request. */
+  boolean needsApproval(String node, String primary) {
+    return switch (manual) {
+      case NONE -> false;
+      case OTHER_DOMAINS -> regionOf(node) != regionOf(primary);
+      case PROMOTION -> regionOf(node) == SECOND_SITE;
+    };
+  }
+
+  /** A node's name ends with its number, from 1. */
+  private int regionOf(String node) {
+    return regions.get(Integer.parseInt(node.substring(node.lastIndexOf('n') + 1)) - 1);
   }
 
   boolean has(Trait trait) {
@@ -106,6 +162,7 @@ record Shape(
   @Override
   public String toString() {
     return "PostgreSQL %d, nodes in regions %s, durability %s, %s"
-        .formatted(version, regions, durability, traits);
+            .formatted(version, regions, durability, traits)
+        + (hasTwoSites() ? ", manual by " + manual : "");
   }
 }

@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.failoverdashboard.bench.campaign.Evidence.Fault;
+import org.failoverdashboard.bench.campaign.Evidence.Promotion;
 import org.failoverdashboard.bench.campaign.Evidence.Write;
 
 /** Merges a round's faults, edits, client records, claims and server logs by time. */
@@ -41,11 +44,20 @@ final class Timeline {
         .matcher(log)
         .results()
         .filter(line -> !line.group(3).contains("STATEMENT:"))
-        .forEach(line ->
-            add(
-                Instant.parse(line.group(1) + "T" + line.group(2) + "Z").toEpochMilli(),
-                node.name(),
-                line.group(3)));
+        .forEach(line -> add(millis(line), node.name(), line.group(3)));
+  }
+
+  /** Returns the promotions in a server's log. */
+  static Stream<Promotion> promotions(Host node, String log) {
+    return SERVER_LINE
+        .matcher(log)
+        .results()
+        .filter(line -> line.group(3).contains("selected new timeline"))
+        .map(line -> new Promotion(millis(line), node.name()));
+  }
+
+  private static long millis(MatchResult line) {
+    return Instant.parse(line.group(1) + "T" + line.group(2) + "Z").toEpochMilli();
   }
 
   void addEvent(JsonNode event) {
@@ -70,6 +82,7 @@ final class Timeline {
     evidence
         .edits()
         .forEach(it -> add(it.start(), "EDIT", it + " after " + (it.end() - it.start()) + " ms"));
+    evidence.requests().forEach(it -> add(it.start(), "REQUEST", it.toString()));
     evidence.statuses().forEach(it -> add(it.at(), it.instance(), it.state() + ": " + it.detail()));
     evidence.incidents().forEach(it -> add(it.start(), "incident", it.toString()));
     evidence.predictions().forEach(it -> add(it.fault().start(), "prediction", it.statement()));

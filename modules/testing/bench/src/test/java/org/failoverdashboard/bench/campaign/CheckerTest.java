@@ -17,7 +17,9 @@ import org.failoverdashboard.bench.campaign.Evidence.Incident;
 import org.failoverdashboard.bench.campaign.Evidence.Notification;
 import org.failoverdashboard.bench.campaign.Evidence.Outcome;
 import org.failoverdashboard.bench.campaign.Evidence.Prediction;
+import org.failoverdashboard.bench.campaign.Evidence.Promotion;
 import org.failoverdashboard.bench.campaign.Evidence.Read;
+import org.failoverdashboard.bench.campaign.Evidence.Request;
 import org.failoverdashboard.bench.campaign.Evidence.Route;
 import org.failoverdashboard.bench.campaign.Evidence.Status;
 import org.failoverdashboard.bench.campaign.Evidence.Write;
@@ -43,6 +45,7 @@ final class CheckerTest {
   private final List<Status> statuses = new ArrayList<>();
   private final List<Notification> notifications = new ArrayList<>();
   private final List<Prediction> predictions = new ArrayList<>();
+  private final List<Request> requests = new ArrayList<>();
   private Durability durability = Durability.REGION;
   private Incident incident = incident(true, 5_000);
   private String unhealed = "";
@@ -73,6 +76,19 @@ final class CheckerTest {
     assertThat(violations()).isEmpty();
     incident = incident(true, 5_000);
     assertThat(violations()).containsExactly(Claim.NO_DATA_LOST, Claim.LOSS_REPORTED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NODE, false, true", "NODE, true, false", "DOMAIN, true, true"})
+  void approvalAcceptsAReportedLossUnlessCommitsWaitForTheOtherSite(
+      Durability goal, boolean approved, boolean violated) {
+    durability = goal;
+    missing.add(writes.get(10));
+    incident = incident(false, 5_000);
+    if (approved) {
+      requests.add(new Request("b", true, 13_000, 15_000, ""));
+    }
+    assertThat(violations().contains(Claim.NO_DATA_LOST)).isEqualTo(violated);
   }
 
   @Test
@@ -359,7 +375,7 @@ final class CheckerTest {
   }
 
   private List<Claim> violations() {
-    Shape shape = new Shape(1, 18, List.of(1, 2, 3), durability, Set.of());
+    Shape shape = new Shape(1, 18, List.of(1, 2, 3), durability, Set.of(), Shape.Manual.NONE);
     return Checker.check(
             new Evidence(
                 shape,
@@ -373,7 +389,8 @@ final class CheckerTest {
                 List.of(incident),
                 notifications,
                 predictions,
-                new Outcome(unhealed, missing, 1, copies, 0)))
+                requests,
+                new Outcome(unhealed, missing, List.of(new Promotion(14_000, "b")), copies, 0)))
         .stream()
         .map(Violation::claim)
         .toList();
