@@ -43,6 +43,13 @@ final class EmergencyFailoverCommand implements LauncherCommand {
       description = "Accept a risk that the plan names.")
   List<String> overrides = new ArrayList<>();
 
+  @Option(
+      names = "--approve",
+      paramLabel = "CODE",
+      description =
+          "Run the plan that a notification or a dry run printed with this code, without questions.")
+  @Nullable String approve;
+
   @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, for the audit log.")
   String reason = "";
 
@@ -58,6 +65,10 @@ final class EmergencyFailoverCommand implements LauncherCommand {
 
   @Override
   public void run(CommandContext context) {
+    if (approve != null) {
+      submit(context, dryRun);
+      return;
+    }
     if (submit(context, true) == EmergencyResponse.Outcome.COMPLETED || dryRun) {
       return;
     }
@@ -82,7 +93,7 @@ final class EmergencyFailoverCommand implements LauncherCommand {
         exchange(
             dataOption.resolve(context),
             new EmergencyRequest(
-                cluster, operator, reason, target, Set.copyOf(overrides), planOnly));
+                cluster, operator, reason, target, Set.copyOf(overrides), approve, planOnly));
     String text = CliErrorFormatter.withCommandName(response.text());
     switch (response.outcome()) {
       case INVALID -> throw ClientException.usage(text);

@@ -8,6 +8,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.WalRemovalForecast;
 import org.failoverdashboard.failover.api.ClusterAssessment;
+import org.failoverdashboard.failover.api.EmergencyApprovals;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.PredictionService;
@@ -17,6 +18,7 @@ import org.failoverdashboard.failover.api.RegionComponents;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -30,6 +32,8 @@ public class ReadinessDetails {
   @Inject private PredictionService predictionService;
   @Inject private IncidentService incidentService;
   @Inject private InstanceRegistry instances;
+  @Inject private EmergencyApprovals emergencyApprovals;
+  @Inject private MonitoringService monitoring;
   @Inject private LiveClusterViews live;
   @Inject private Time time;
 
@@ -41,7 +45,8 @@ public class ReadinessDetails {
   public ReadinessItem of(Cluster cluster, List<Incident> recentIncidents) {
     ScopedAssessment scoped = predictionService.assessByScope(cluster.id());
     ClusterAssessment assessment =
-        withReplayProgress(cluster, scoped.assessment(), incidentService.running());
+        withEmergencyApproval(
+            cluster, withReplayProgress(cluster, scoped.assessment(), incidentService.running()));
     FailoverPrediction prediction = assessment.explanation();
     List<Incident> incidents =
         recentIncidents.stream().filter(it -> it.cluster().equals(cluster.name())).toList();
@@ -67,6 +72,18 @@ public class ReadinessDetails {
         .findFirst()
         .map(NodeView::walBytesPerSecond)
         .orElse(null);
+  }
+
+  /** Without the control database the page cannot start a failover, so it shows the command. */
+  private ClusterAssessment withEmergencyApproval(Cluster cluster, ClusterAssessment assessment) {
+    return emergencyApprovals
+        .pending(cluster.id())
+        .map(it ->
+            new FailoverVerdict(
+                FailoverVerdict.FailoverState.ACTION_REQUIRED,
+                it.describe(monitoring.instanceName())))
+        .map(verdict -> new ClusterAssessment(verdict, assessment.readiness(), null))
+        .orElse(assessment);
   }
 
   /**

@@ -75,7 +75,7 @@ public final class InstanceAlerts {
           .texts(
               "an instance finds no primary in a cluster, and no leader instance is known",
               "the cluster has a primary again",
-              "Restore the control database or a member of the group. If you cannot, make sure that the primary and the unreachable instances are stopped, then run the emergency failover. This alert goes to all channels.")
+              "Restore the control database or a member of the group. If you cannot, make sure that the primary and the unreachable instances are stopped, then run the emergency failover. If a standby needs approval, the alert contains the whole command, and is sent again when that changes. This alert goes to all channels.")
           .traits(Trait.URGENT, Trait.UNSTORED)
           .rank(3);
 

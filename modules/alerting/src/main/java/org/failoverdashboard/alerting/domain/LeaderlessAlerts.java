@@ -1,6 +1,7 @@
 package org.failoverdashboard.alerting.domain;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.failoverdashboard.alerting.api.AlertOutcome;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.failover.api.EmergencyApprovals;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
@@ -26,16 +28,25 @@ public final class LeaderlessAlerts {
       Set.of(
           Diagnosis.Kind.PRIMARY_DEAD, Diagnosis.Kind.PRIMARY_SUSPECTED, Diagnosis.Kind.NO_PRIMARY);
 
+  /** Limits the notifications if a node keeps failing and returning. */
+  private static final Duration MIN_SUMMARY_AGE = Duration.ofSeconds(30);
+
+  private record Summary(String text, long sinceNanos) {}
+
   private final String instance;
   private final Predicate<ClusterId> isMonitorOnly;
+  private final EmergencyApprovals approvals;
+  private final Map<ClusterId, Summary> summaries = new HashMap<>();
   private Map<ClusterId, Long> lostSince = Map.of();
   private @Nullable String lastLeader;
 
   /**
    * @param instance the name of this instance
    */
-  public LeaderlessAlerts(String instance, Predicate<ClusterId> isMonitorOnly) {
+  public LeaderlessAlerts(
+      String instance, Predicate<ClusterId> isMonitorOnly, EmergencyApprovals approvals) {
     this.instance = instance;
+    this.approvals = approvals;
     this.isMonitorOnly = isMonitorOnly;
   }
 
@@ -50,6 +61,7 @@ public final class LeaderlessAlerts {
     if (leader.isPresent()) {
       lastLeader = leader.get().name();
       lostSince = Map.of();
+      summaries.clear();
       return List.of();
     }
     // The last leader sends the alert if it is alive. A duplicate is better than no notification.
@@ -72,11 +84,12 @@ public final class LeaderlessAlerts {
         lost.stream()
             .collect(
                 Collectors.toMap(ClusterView::id, it -> lostSince.getOrDefault(it.id(), nowNanos)));
+    summaries.keySet().retainAll(lostSince.keySet());
     return lost.stream()
         .filter(it ->
             !leftToPeers.contains(it.id())
                 && nowNanos - lostSince.getOrDefault(it.id(), nowNanos) >= delay(it).toNanos())
-        .map(this::match)
+        .map(it -> match(it, nowNanos))
         .toList();
   }
 
@@ -104,18 +117,29 @@ public final class LeaderlessAlerts {
     return isMonitorOnly.test(view.id()) ? AlertRule.ONE_MINUTE : DELAY;
   }
 
-  private AlertMatch match(ClusterView view) {
+  private AlertMatch match(ClusterView view, long nowNanos) {
+    Summary summary = summaries.get(view.id());
+    if (summary == null || nowNanos - summary.sinceNanos() >= MIN_SUMMARY_AGE.toNanos()) {
+      String text = describe(view);
+      if (summary == null || !summary.text().equals(text)) {
+        summary = new Summary(text, nowNanos);
+        summaries.put(view.id(), summary);
+      }
+    }
+    return new AlertMatch(view.name(), view.name(), null, view.tags(), summary.text());
+  }
+
+  private String describe(ClusterView view) {
     String action =
         isMonitorOnly.test(view.id())
             ? "Check the cluster's failover manager"
-            : "No failover starts without the control database. On %s, run: sudo failover emergency-failover %s --dry-run"
-                .formatted(instance, view.name());
-    return new AlertMatch(
-        view.name(),
-        view.name(),
-        null,
-        view.tags(),
-        "No primary. Writes are down, unless instance %s is isolated. %s"
-            .formatted(instance, action));
+            : approvals
+                .pending(view.id())
+                .map(it -> it.describe(instance))
+                .orElseGet(() ->
+                    "No failover starts without the control database. On %s, run: sudo failover emergency-failover %s --dry-run"
+                        .formatted(instance, view.name()));
+    return "No primary. Writes are down, unless instance %s is isolated. %s"
+        .formatted(instance, action);
   }
 }

@@ -20,6 +20,7 @@ import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.failover.api.EmergencyApprovals;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.incidents.IncidentNoteService;
@@ -83,6 +84,7 @@ class AlertingBeans {
       StoredAlerts alerts,
       @Setting.Value(Setting.INSTANCE) String instanceName,
       ReadinessService readiness,
+      EmergencyApprovals approvals,
       InstanceRegistry instanceRegistry,
       PeerViews peerViews,
       NotificationSender sender,
@@ -99,7 +101,9 @@ class AlertingBeans {
         },
         new UnstoredAlerts(alerts::lastKnownOpen, sender, threads, idGenerator, time),
         new LeaderlessAlerts(
-            instanceName, id -> readiness.latest(id).filter(Readiness::monitorOnly).isPresent()),
+            instanceName,
+            id -> readiness.latest(id).filter(Readiness::monitorOnly).isPresent(),
+            approvals),
         instanceRegistry,
         peerViews,
         time);

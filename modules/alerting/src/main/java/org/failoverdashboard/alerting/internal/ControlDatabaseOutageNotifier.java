@@ -77,7 +77,7 @@ final class ControlDatabaseOutageNotifier {
   void report(List<ClusterView> clusters) {
     leaderless
         .evaluate(clusters, instanceRegistry.all(), peerViews.all(), time.nanoTime())
-        .forEach(match -> alerts.open(InstanceAlerts.FAILOVER_UNAVAILABLE, match));
+        .forEach(match -> alerts.replace(InstanceAlerts.FAILOVER_UNAVAILABLE, match));
     alerts.end(
         InstanceAlerts.FAILOVER_UNAVAILABLE,
         name ->

@@ -112,6 +112,20 @@ final class UnstoredAlerts {
     }
   }
 
+  /** Opens a critical alert, and ends an open one whose summary is outdated. */
+  synchronized void replace(AlertRule kind, AlertMatch match) {
+    alerts.replaceAll((_, alert) ->
+        alert.isOpen()
+                && AlertRules.of(alert).equals(kind)
+                && alert.subject().equals(match.subject())
+                && !alert.summary().equals(match.summary())
+            ? alert
+                .withOutcome(new AlertOutcome(false, "A newer notification replaces this one"))
+                .endedAt(time.now())
+            : alert);
+    open(kind, match);
+  }
+
   /** Ends each open alert of that kind whose subject has an outcome. */
   synchronized void end(AlertRule kind, Function<String, Optional<AlertOutcome>> outcomes) {
     alerts.replaceAll((_, alert) ->

@@ -22,6 +22,7 @@ import org.failoverdashboard.alerting.domain.NotificationFormatter;
 import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.core.api.EmergencyApproval;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -43,6 +44,7 @@ class ControlDatabaseOutageNotifierTest {
   private final List<PeerView> peerViews = new ArrayList<>();
   private List<RunningInstance> instances = List.of(leaderInstance("two"));
   private List<ClusterView> clusters = List.of();
+  private Optional<EmergencyApproval> approval = Optional.empty();
   private long lastId;
   private ChannelType type = ChannelType.WEBHOOK;
   private final ControlDatabaseOutageNotifier notifier =
@@ -63,7 +65,7 @@ class ControlDatabaseOutageNotifierTest {
               },
               () -> new UUID(0, ++lastId),
               time),
-          new LeaderlessAlerts("three", _ -> false),
+          new LeaderlessAlerts("three", _ -> false, _ -> approval),
           () -> instances,
           () -> peerViews,
           time);
@@ -222,6 +224,35 @@ class ControlDatabaseOutageNotifierTest {
     loseLeaderAndPrimary();
     peerViews.add(peerView(peer, diagnosis, Duration.ofSeconds(ageSeconds)));
     assertThat(simulateOutage(60)).hasSize(messages);
+  }
+
+  @Test
+  void sendsTheApprovalCommandAndSendsItAgainAfterAChange() throws InterruptedException {
+    loseLeaderAndPrimary();
+    approval = Optional.of(approvalWith("aaa"));
+    simulateOutage(16);
+    assertThat(receiver.acceptedBodies().getFirst().at("/alerts/0/annotations/summary").asText())
+        .isEqualTo(
+            "orders: No primary. Writes are down, unless instance three is isolated. A failover to orders-3 needs approval. Data loss: unknown. Make sure that the primary and the unreachable instances are stopped. Then, on three, run: sudo failover emergency-failover orders --target orders-3 --override loss-not-allowed,commit-alone --approve aaa");
+
+    approval = Optional.of(approvalWith("bbb"));
+    assertThat(simulateOutage(25)).hasSize(1);
+    simulateOutage(60);
+    assertThat(
+            receiver.acceptedBodies().stream()
+                .flatMap(body -> body.path("alerts").valueStream())
+                .filter(it -> it.path("status").asText().equals("firing"))
+                .map(it -> it.at("/annotations/summary").asText().replaceAll(".* ", "")))
+        .containsExactly("aaa", "bbb");
+  }
+
+  private static EmergencyApproval approvalWith(String digest) {
+    return new EmergencyApproval(
+        "orders",
+        "orders-3",
+        "Data loss: unknown.",
+        List.of("loss-not-allowed", "commit-alone"),
+        digest);
   }
 
   @Test

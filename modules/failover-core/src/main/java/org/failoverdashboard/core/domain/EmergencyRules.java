@@ -9,19 +9,26 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.PreviewDigest;
+import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.EmergencyApproval;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.OperationBlocker;
 import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -66,11 +73,28 @@ public final class EmergencyRules {
           "paused",
           "primary-in-maintenance");
 
+  /** An approval states the loss, and that the primary must be stopped, in its own words. */
+  private static final Set<String> IMPLIED_RISKS =
+      Set.of(
+          DataLossEstimator.LOSS_RULE,
+          DataLossEstimator.SPLIT_BRAIN_RULE,
+          DecisionFacts.NOT_PROVED_RULE);
+
   /**
    * @param decision the decision once all risks are accepted
    * @param risks the reason for each override that the failover needs, by its ID
    */
-  public record Plan(Decision decision, PreFailoverTopology topology, Map<String, String> risks) {}
+  public record Plan(Decision decision, PreFailoverTopology topology, Map<String, String> risks) {
+    /** Returns the standby that a plan which fails over promotes. */
+    public Node target() {
+      return decision.bestCandidate().orElseThrow().node();
+    }
+
+    public boolean needsApproval() {
+      return decision.outcome() == DecisionOutcome.FAIL_OVER
+          && topology.cluster().needsApproval(target());
+    }
+  }
 
   private EmergencyRules() {}
 
@@ -126,14 +150,79 @@ public final class EmergencyRules {
   }
 
   /**
-   * Applies the rules until no override is left to add, so that the operator sees all risks at
-   * once.
+   * Plans the request. If it has no target and is refused, plans it for the best standby that needs
+   * approval instead. The operator must then name that standby.
    *
    * @param detachedHere the standbys that an earlier attempt has detached
    */
   public static Plan plan(
       DecisionSnapshot snapshot, ManualFailoverRequest request, Set<NodeId> detachedHere) {
+    Plan plan = acceptAllRisks(snapshot, request, detachedHere);
+    if (request.target() != null || plan.decision().outcome() == DecisionOutcome.FAIL_OVER) {
+      return plan;
+    }
+    return plan.decision().candidates().stream()
+        .map(PromotionCandidate::node)
+        .filter(snapshot.cluster()::needsApproval)
+        .map(node ->
+            new ManualFailoverRequest(
+                request.actor(), request.reason(), node.id(), request.overrides()))
+        .map(named -> acceptAllRisks(snapshot, named, detachedHere))
+        .filter(it -> it.decision().outcome() == DecisionOutcome.FAIL_OVER)
+        // Only the operator can choose between timelines.
+        .filter(it -> !it.risks().containsKey(TimelineDivergence.COMPETING_HISTORIES_RULE))
+        .findFirst()
+        .orElse(plan);
+  }
+
+  /**
+   * Describes a plan that fails over. An override accepts a kind of risk, so the digest adds its
+   * extent: the loss, and the nodes that cannot be checked.
+   */
+  public static EmergencyApproval approval(Plan plan) {
+    Cluster cluster = plan.topology().cluster();
+    String target = plan.target().name();
+    DataLoss loss = Objects.requireNonNull(plan.decision().loss());
+    String consequences =
+        plan.risks().entrySet().stream()
+            .filter(it -> !IMPLIED_RISKS.contains(it.getKey()))
+            .map(it -> " Risk: " + it.getValue() + ".")
+            .collect(Collectors.joining("", "Data loss: " + loss.describe() + ".", ""));
+    String digest =
+        PreviewDigest.of(
+            List.of(
+                cluster.id(),
+                plan.topology().oldPrimary(),
+                plan.topology().timeline(),
+                target,
+                DataLoss.category(loss),
+                loss.bytes(),
+                plan.risks().getOrDefault(NODE_UNREACHABLE, ""),
+                plan.risks().getOrDefault(STANDBY_DETACHED, "")));
+    return new EmergencyApproval(
+        cluster.name(), target, consequences, List.copyOf(plan.risks().keySet()), digest);
+  }
+
+  /** The plan also names the risks that the request already overrides. */
+  private static Plan acceptAllRisks(
+      DecisionSnapshot snapshot, ManualFailoverRequest request, Set<NodeId> detachedHere) {
     Map<String, String> risks = new LinkedHashMap<>();
+    collectRisks(
+        snapshot,
+        new ManualFailoverRequest(request.actor(), request.reason(), request.target(), Set.of()),
+        risks);
+    DecisionFacts facts = collectRisks(snapshot, request, risks);
+    Decision decision = RuleTable.decide(facts);
+    risks.putAll(furtherRisks(snapshot.observations(), decision, detachedHere));
+    return new Plan(decision, Objects.requireNonNull(facts.topology()), risks);
+  }
+
+  /**
+   * Applies the rules until no override is left to add, so that the operator sees all risks at
+   * once.
+   */
+  private static DecisionFacts collectRisks(
+      DecisionSnapshot snapshot, ManualFailoverRequest request, Map<String, String> risks) {
     // A failover that this instance claimed just as the control database failed cannot continue.
     DecisionSnapshot idle = snapshot.withContext(snapshot.circumstances().withoutRunningFailover());
     while (true) {
@@ -156,8 +245,7 @@ public final class EmergencyRules {
         }
       }
       if (risks.size() == known) {
-        risks.putAll(furtherRisks(snapshot.observations(), decision, detachedHere));
-        return new Plan(decision, Objects.requireNonNull(facts.topology()), risks);
+        return facts;
       }
     }
   }

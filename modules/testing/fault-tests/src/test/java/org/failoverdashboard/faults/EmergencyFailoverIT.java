@@ -265,6 +265,12 @@ class EmergencyFailoverIT {
         .emergencyFailovers()
         .handle(
             new EmergencyRequest(
-                FaultLab.CLUSTER, "ann", "a region is lost", target, Set.of(overrides), dryRun));
+                FaultLab.CLUSTER,
+                "ann",
+                "a region is lost",
+                target,
+                Set.of(overrides),
+                null,
+                dryRun));
   }
 }

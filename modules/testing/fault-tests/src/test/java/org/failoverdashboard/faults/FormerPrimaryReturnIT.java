@@ -83,7 +83,7 @@ class FormerPrimaryReturnIT {
     }
   }
 
-  private static void writeGuardFence(FaultLab lab, LabNode node, String names) {
+  static void writeGuardFence(FaultLab lab, LabNode node, String names) {
     lab.execute(
         node,
         "alter system set synchronous_standby_names = '\"failover-dashboard: nobody, guard, instead of %s\"'"

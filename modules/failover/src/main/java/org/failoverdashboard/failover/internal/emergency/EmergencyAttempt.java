@@ -112,7 +112,7 @@ final class EmergencyAttempt implements FailoverAdvisor {
       }
       context.journal().save(log.entry().with(Stage.COMPLETED));
     }
-    context.freshSnapshot(cluster);
+    context.refreshedSnapshot(cluster.id());
     return new EmergencyResponse(
         Outcome.COMPLETED,
         """
@@ -131,7 +131,7 @@ final class EmergencyAttempt implements FailoverAdvisor {
 
   private String commitAlone(Node primary, ManualFailoverRequest request)
       throws NodeOperationException, InterruptedException {
-    DecisionSnapshot snapshot = context.freshSnapshot(cluster);
+    DecisionSnapshot snapshot = context.refreshedSnapshot(cluster.id());
     Optional<String> conflict = EmergencyRules.otherPromotion(snapshot, primary.id());
     if (conflict.isPresent()) {
       throw new NodeOperationException(false, conflict.get());

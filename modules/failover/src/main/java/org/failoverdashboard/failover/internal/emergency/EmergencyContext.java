@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.internal.emergency;
 
 import jakarta.inject.Inject;
 import java.time.Duration;
+import java.util.List;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.time.Time;
@@ -17,10 +18,12 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.internal.servers.JdbcNodeOperations;
 import org.failoverdashboard.failover.internal.servers.WalSenderBlocker;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /** The dependencies of an emergency failover. */
 @SingletonBean
@@ -60,5 +63,16 @@ record EmergencyContext(
   DecisionSnapshot freshSnapshot(Cluster cluster) throws InterruptedException {
     monitoring.probeNow(cluster.id(), cluster.nodes(), PROBE_TIMEOUT);
     return snapshot(cluster.id());
+  }
+
+  /** Probes the responding nodes first. Waiting for the others again would extend the outage. */
+  DecisionSnapshot refreshedSnapshot(ClusterId cluster) throws InterruptedException {
+    List<Node> responding =
+        snapshot(cluster).observations().nodes().stream()
+            .filter(it -> it.current().isPresent())
+            .map(NodeObservations::node)
+            .toList();
+    monitoring.probeNow(cluster, responding, PROBE_TIMEOUT);
+    return snapshot(cluster);
   }
 }

@@ -24,6 +24,7 @@ import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.EmergencyApproval;
 import org.failoverdashboard.core.api.EmergencyRequest;
 import org.failoverdashboard.core.api.EmergencyResponse;
 import org.failoverdashboard.core.api.EmergencyResponse.Outcome;
@@ -36,6 +37,7 @@ import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
+import org.failoverdashboard.failover.api.EmergencyApprovals;
 import org.failoverdashboard.failover.internal.emergency.EmergencyRecord.Stage;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -59,7 +61,8 @@ public record EmergencyFailoverService(
     PreflightChecks readiness,
     ManagerClient managers,
     OwnershipStore ownership,
-    PeerViews peers) {
+    PeerViews peers)
+    implements EmergencyApprovals {
   /** Longer than the election of a control primary, after which a normal failover follows. */
   private static final Duration MIN_OUTAGE = Duration.ofSeconds(10);
 
@@ -96,6 +99,28 @@ public record EmergencyFailoverService(
     } finally {
       lock.unlock();
     }
+  }
+
+  @Override
+  public Optional<EmergencyApproval> pending(ClusterId id) {
+    if (context.leadership().reachesDatabase()) {
+      return Optional.empty();
+    }
+    return context
+        .monitoring()
+        .cluster(id)
+        .filter(it -> it.diagnosis().kind().primaryLost() && it.observations().complete())
+        .map(context.snapshots()::localSnapshot)
+        .filter(it -> conflict(it).isEmpty())
+        .map(it ->
+            EmergencyRules.plan(
+                it,
+                new ManualFailoverRequest(
+                    Actor.instance(context.monitoring().instanceName()), "", null, Set.of()),
+                Set.of()))
+        .map(plan -> applyOwnership(plan, readiness.cached(id)))
+        .filter(EmergencyRules.Plan::needsApproval)
+        .map(EmergencyRules::approval);
   }
 
   /**
@@ -145,9 +170,12 @@ public record EmergencyFailoverService(
         && (last.isPublished() ? candidate.acceptsWrites() : !streamsAgain(candidate))) {
       return resume(request, snapshot, last, candidate.node());
     }
-    Optional<String> conflict =
-        EmergencyRules.conflict(snapshot, null).or(() -> seenByPeer(snapshot.cluster()));
+    Optional<String> conflict = conflict(snapshot);
     return conflict.isPresent() ? refused(conflict.get()) : plan(request, snapshot, last);
+  }
+
+  private Optional<String> conflict(DecisionSnapshot snapshot) {
+    return EmergencyRules.conflict(snapshot, null).or(() -> seenByPeer(snapshot.cluster()));
   }
 
   /** A standby with an upstream is not promoted, so the choice is made again. */
@@ -205,16 +233,37 @@ public record EmergencyFailoverService(
     Cluster cluster = snapshot.cluster();
     Set<NodeId> detachedHere =
         last == null || last.isPublished() ? Set.of() : last.progress().upstreams().keySet();
+    Readiness checks =
+        readiness.recent(new ClusterObserved(snapshot.observations(), snapshot.diagnosis()));
+    if (!ownership.known()) {
+      readiness.invalidate(cluster.id());
+    }
     EmergencyRules.Plan plan =
-        EmergencyRules.plan(snapshot, manualRequest(request, cluster), detachedHere);
-    Map<String, String> risks = new LinkedHashMap<>(plan.risks());
-    Decision decision = applyOwnership(plan.decision(), snapshot, risks);
+        applyOwnership(
+            EmergencyRules.plan(snapshot, manualRequest(request, cluster), detachedHere), checks);
+    Map<String, String> risks = plan.risks();
+    Decision decision = plan.decision();
     if (decision.outcome() != DecisionOutcome.FAIL_OVER) {
       return refused("%s (rule %s)".formatted(decision.reason(), decision.rule()));
     }
     String text = describe(snapshot, decision, risks);
     List<String> missing =
         risks.keySet().stream().filter(id -> !request.overrides().contains(id)).toList();
+    EmergencyApproval approval = EmergencyRules.approval(plan);
+    boolean changed =
+        request.approve() != null
+            && !(request.approve().equals(approval.digest()) && missing.isEmpty());
+    if (changed || (plan.needsApproval() && (request.target() == null || !missing.isEmpty()))) {
+      return new EmergencyResponse(
+          Outcome.REFUSED,
+          "%s\n\nNothing was changed: %s. Make sure that the primary and the unreachable instances are stopped. To accept this plan, run:\n%s"
+              .formatted(
+                  text,
+                  changed
+                      ? "this plan differs from the approved one"
+                      : "a failover to " + approval.target() + " needs approval",
+                  approval.command()));
+    }
     if (!missing.isEmpty()) {
       return new EmergencyResponse(
           Outcome.REFUSED,
@@ -231,24 +280,19 @@ public record EmergencyFailoverService(
    * An instance that started during the outage lacks its installation's ID, so every ownership
    * marker looks foreign.
    */
-  private Decision applyOwnership(
-      Decision decision, DecisionSnapshot snapshot, Map<String, String> risks)
-      throws InterruptedException {
-    ClusterId cluster = snapshot.cluster().id();
-    Readiness checks =
-        readiness.recent(new ClusterObserved(snapshot.observations(), snapshot.diagnosis()));
-    if (!ownership.known()) {
-      readiness.invalidate(cluster);
-      if (checks.monitorOnly()
-          && !managers.manages(cluster)
-          && !checks.has(Trait.PREVENTS_OWNERSHIP)) {
-        risks.put(
-            EmergencyRules.OWNER_UNKNOWN,
-            "this instance started without the control database, so it cannot check that its installation manages this cluster");
-        return decision;
-      }
+  private EmergencyRules.Plan applyOwnership(EmergencyRules.Plan plan, Readiness checks) {
+    if (!ownership.known()
+        && checks.monitorOnly()
+        && !managers.manages(plan.topology().cluster().id())
+        && !checks.has(Trait.PREVENTS_OWNERSHIP)) {
+      Map<String, String> risks = new LinkedHashMap<>(plan.risks());
+      risks.put(
+          EmergencyRules.OWNER_UNKNOWN,
+          "this instance started without the control database, so it cannot check that its installation manages this cluster");
+      return new EmergencyRules.Plan(plan.decision(), plan.topology(), risks);
     }
-    return ReadinessRules.permitted(decision, checks);
+    return new EmergencyRules.Plan(
+        ReadinessRules.permitted(plan.decision(), checks), plan.topology(), plan.risks());
   }
 
   private EmergencyResponse start(
@@ -257,7 +301,14 @@ public record EmergencyFailoverService(
       EmergencyRules.Plan plan,
       @Nullable EmergencyRecord last)
       throws InterruptedException, IOException {
-    PreFailoverTopology topology = plan.topology();
+    // The operator has accepted their absence, so no step waits for the unreachable standbys.
+    PreFailoverTopology topology =
+        plan.topology()
+            .withMaintenance(
+                snapshot.observations().others().stream()
+                    .filter(it -> it.current().isEmpty())
+                    .map(it -> it.node().id())
+                    .collect(Collectors.toSet()));
     ManualFailoverRequest failoverRequest = Objects.requireNonNull(topology.request());
     EmergencyRecord unfinished = last == null || last.isPublished() ? null : last;
     long term =

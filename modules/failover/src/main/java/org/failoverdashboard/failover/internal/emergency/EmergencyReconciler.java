@@ -51,7 +51,8 @@ final class EmergencyReconciler {
   }
 
   private void reconcile() throws IOException, SQLException {
-    if (context.isDatabaseAvailable()) {
+    // The status of a silent database changes only when a statement times out.
+    if (context.leadership().reachesDatabase()) {
       availableNanos = context.time().nanoTime();
     }
     for (ClusterId cluster :
@@ -97,7 +98,7 @@ final class EmergencyReconciler {
     if (entry.isPromotionPending()
         || candidate(entry, observations).filter(NodeObservations::acceptsWrites).isPresent()) {
       writableFormerPrimary(entry, observations)
-          .filter(node -> hasRestarted(node, entry) && !node.node().maintenance())
+          .filter(node -> isReplaced(node, entry, observations) && !node.node().maintenance())
           .ifPresent(node -> fence(observations.cluster(), node.node()));
     }
   }
@@ -142,7 +143,7 @@ final class EmergencyReconciler {
       if (candidate != null && (entry.isPublished() || candidate.acceptsWrites())) {
         boolean contested =
             writableFormerPrimary(entry, observations)
-                .filter(node -> !hasRestarted(node, entry))
+                .filter(node -> !isReplaced(node, entry, observations))
                 .isPresent();
         store.adopt(entry, cluster, candidate.node(), age(entry), contested);
       } else if (candidate != null) {
@@ -174,12 +175,17 @@ final class EmergencyReconciler {
                 .isPresent());
   }
 
-  /** A primary that never stopped was only isolated, and may have served clients all along. */
-  private boolean hasRestarted(NodeObservations node, EmergencyRecord entry) {
-    return node.current()
-        .filter(state ->
-            Duration.between(state.startedAt(), state.serverClock()).compareTo(age(entry)) < 0)
-        .isPresent();
+  /**
+   * A primary that never stopped was only isolated, and may have served clients all along. It is
+   * replaced anyway if the operator has approved leaving it.
+   */
+  private boolean isReplaced(
+      NodeObservations node, EmergencyRecord entry, ClusterObservations observations) {
+    return entry.isApproved(observations.cluster())
+        || node.current()
+            .filter(state ->
+                Duration.between(state.startedAt(), state.serverClock()).compareTo(age(entry)) < 0)
+            .isPresent();
   }
 
   private Duration age(EmergencyRecord entry) {

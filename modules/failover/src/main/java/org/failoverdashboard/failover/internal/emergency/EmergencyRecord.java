@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.internal.emergency;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.postgres.Lsn;
@@ -66,6 +67,16 @@ public record EmergencyRecord(
   /** Whether the candidate may have received the promotion request, and can still act on it. */
   boolean isPromotionPending() {
     return steps.stage() == Stage.STARTED && steps.candidate() != null;
+  }
+
+  /**
+   * Whether the candidate needed approval, so that the operator chose to move the clients there.
+   */
+  boolean isApproved(Cluster current) {
+    return Optional.ofNullable(steps.candidate())
+        .flatMap(current::node)
+        .filter(it -> current.needsApproval(it, former.node()))
+        .isPresent();
   }
 
   /** The loss is unknown after an interruption, in which the former primary may have run. */

@@ -43,7 +43,8 @@ record EmergencyStore(
 
   /**
    * A leader that has worked longer without this instance may have routed clients to the former
-   * primary.
+   * primary. That does not undo an approval, because the lost site can return long before its
+   * links.
    */
   private static final Duration MAX_LEADER_AGE = Duration.ofSeconds(30);
 
@@ -90,8 +91,8 @@ record EmergencyStore(
       boolean managedExternally,
       boolean recorded) {
     /** The term is lower than expected if a recovery has lost the latest commits. */
-    boolean predates(EmergencyRecord entry) {
-      return !managedExternally
+    boolean predates(EmergencyRecord entry, Cluster cluster) {
+      return (!managedExternally || (entry.isPublished() && entry.isApproved(cluster)))
           && (term < entry.term() - 1
               || (entry.former().node().value().equals(primary)
                   && (term < entry.term() || unfinished)));
@@ -119,7 +120,7 @@ record EmergencyStore(
           }
           long term = stored.term();
           String published = stored.primaryName();
-          if (!contested && stored.predates(entry)) {
+          if (!contested && stored.predates(entry, cluster)) {
             term = startTerm(connection, entry, stored, primary.id());
             published = primary.name();
           }
@@ -162,7 +163,7 @@ record EmergencyStore(
           if (stored.recorded()) {
             return;
           }
-          if (stored.predates(entry)) {
+          if (stored.predates(entry, cluster)) {
             long term = startTerm(connection, entry, stored, entry.former().node());
             insert(connection, INSERT_RUNNING_SQL, entry, cluster, term);
             repository.importProgress(
