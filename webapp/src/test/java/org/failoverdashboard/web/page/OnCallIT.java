@@ -320,19 +320,4 @@ final class OnCallIT extends BrowserFaultTestBase {
     policy.put("cool_down_ms", duration.toMillis());
     assertThat(client.replace(path, now.version(), policy.toString()).status()).isEqualTo(200);
   }
-
-  /** It is there at a desk and on a phone, where nothing makes the page wider than that. */
-  private void assertVisibleAtAllWidths(String screenshotName, Locator element) {
-    assertThat(element).isVisible();
-    dashboardBrowser.screenshot(screenshotName + "-desk");
-    page.setViewportSize(390, 844);
-    try {
-      assertThat(element).isVisible();
-      assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
-      assertThat(dashboardBrowser.violations()).isEmpty();
-      dashboardBrowser.screenshot(screenshotName + "-phone");
-    } finally {
-      page.setViewportSize(BrowserProfile.LIGHT.width, BrowserProfile.LIGHT.height);
-    }
-  }
 }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -33,6 +34,7 @@ final class ScriptedCluster {
   final List<Finding> findings = new ArrayList<>();
   Duration commitTime = Duration.ofMillis(5);
   boolean paused;
+  @Nullable ProposedFailover proposal;
   boolean lossReviewed;
   private final List<Incident> earlierIncidents = new ArrayList<>();
   private Incident.Kind kind = Incident.Kind.FAILOVER;
@@ -150,7 +152,7 @@ final class ScriptedCluster {
         List.of(),
         incidents.stream().collect(Collectors.toMap(Incident::id, it -> it, (latest, _) -> latest)),
         true,
-        null);
+        proposal);
   }
 
   private NodeView node(int number) {

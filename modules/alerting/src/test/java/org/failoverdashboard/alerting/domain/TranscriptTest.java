@@ -19,6 +19,8 @@ import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.core.api.Condition;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.OperationBlocker;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.failover.api.RecordedDegradation;
 import org.failoverdashboard.monitoring.api.links.Degradation;
@@ -146,6 +148,28 @@ class TranscriptTest {
     orders.paused = false;
     system.run(1);
     assertThat(system.remedy("failover-refused")).contains("force a failover");
+  }
+
+  @Test
+  void approvalIsOneMessageThatEndsWithItsCommand() {
+    OperationBlocker risk =
+        new OperationBlocker(
+            "loss-not-allowed", "", null, "loss-not-allowed", "Commits may be lost.", List.of());
+    orders.proposal =
+        new ProposedFailover(
+            "orders-3", "us", "at least 2 kB of WAL is at risk", List.of(risk), null);
+    orders.losePrimary();
+    orders.reach(IncidentPhase.BLOCKED);
+    system.run(30);
+
+    assertThat(headlinesAfter(0))
+        .singleElement()
+        .asString()
+        .startsWith("Critical: orders: Writes are down.")
+        .contains("The failover to orders-3 in us needs approval: at least 2 kB of WAL is at risk");
+    assertThat(system.remedy("needs-approval"))
+        .contains("Commits may be lost.")
+        .endsWith("run: failover failover orders --target orders-3 --override loss-not-allowed");
   }
 
   @Test

@@ -29,6 +29,7 @@ class ScheduledFailbackTest {
   private final Node nearbyNode = node("near", "uk", 2);
   private final Node homeNode = node("home", "eu", 3);
   private Node primary = remoteNode;
+  private String otherDomains = "automatic";
   private String hours = "02:00-04:00";
   private Set<String> closedRegions = Set.of();
   private long healthyDuration = LONG;
@@ -58,6 +59,13 @@ class ScheduledFailbackTest {
     assertThat(failback.request().window()).isEqualTo(Duration.ofMinutes(60).minusSeconds(10));
     assertThat(failback.key()).isEqualTo(failbackAt(EVENING).orElseThrow().key());
     assertThat(failbackAt(Instant.parse("2026-12-22T03:59:00Z"))).as("too late").isEmpty();
+  }
+
+  @Test
+  void schedulesNoFailbackThatNeedsApproval() {
+    otherDomains = "manual";
+    assertThat(failbackAt(EVENING)).isEmpty();
+    assertThat(ScheduledFailback.wants(cluster(), "home")).isFalse();
   }
 
   @Test
@@ -101,7 +109,8 @@ class ScheduledFailbackTest {
     Policy policy =
         Policy.FASTEST
             .with(PolicyField.REGION_ORDER, List.of("eu", "uk"))
-            .with(PolicyField.HOME, hours);
+            .with(PolicyField.HOME, hours)
+            .with(PolicyField.OTHER_DOMAINS, otherDomains);
     return Clusters.orders(new UUID(0, 9), List.of(remoteNode, nearbyNode, homeNode))
         .with(policy)
         .withTerm(1, primary.id());

@@ -155,6 +155,35 @@ class EditAssessmentTest {
   }
 
   @Test
+  void editOfAFailureDomainPassesTheChecksOfItsClusters() {
+    InventoryEdit merge =
+        new InventoryEdit.ReplaceRegion(
+            "us",
+            ANY,
+            parse(RegionForm.class, "{latitude: 2, longitude: 2, failure_domain: 'eu'}"));
+    assertThat(scenario.effects(policy("other_domains: 'manual'")))
+        .contains("needs approval. That now applies to b.");
+    scenario.save(policy("other_domains: 'manual', synchronous_goal: 'domain'"));
+    assertConflict(merge, "outside the failure domain of a");
+
+    scenario.save(policy("synchronous_goal: 'node'"));
+    assertThat(scenario.effects(merge)).contains("No standby needs approval");
+  }
+
+  @Test
+  void omittingAFieldRemovesNoApproval() {
+    scenario.save(policy("other_domains: 'manual'"));
+    assertThat(scenario.effects(replace("c", "eu", "promotion: 'manual'")))
+        .contains("c will be promoted only on approval");
+    scenario.save(replace("c", "eu", "promotion: 'manual'"));
+
+    for (InventoryEdit edit :
+        List.of(policy(""), replace("c", "eu", ""), importClusters(false, "{name: 'orders'}"))) {
+      assertThat(scenario.effects(edit)).isEmpty();
+    }
+  }
+
+  @Test
   void refusesToRemoveTheLastStandby() {
     scenario.save(delete("c"));
 
