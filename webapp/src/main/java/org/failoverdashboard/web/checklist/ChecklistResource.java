@@ -129,17 +129,21 @@ public class ChecklistResource {
     Optional<ClientPaths.AddressStatus> address = paths.address(cluster.id());
     List<ClientPaths.PoolerStatus> poolers = paths.poolers(cluster.id());
     List<ClientPaths.DnsStatus> names = paths.names(cluster.id());
+    Optional<ClientPaths.CommandStatus> command = paths.command(cluster.id());
     Optional<String> unconfirmed =
         Stream.of(
                 address.stream().filter(it -> it.routedTo() == null).map(it -> it.address()),
                 poolers.stream().filter(it -> !it.problems().isEmpty()).map(it -> it.address()),
-                names.stream().filter(it -> !it.problems().isEmpty()).map(it -> it.name()))
+                names.stream().filter(it -> !it.problems().isEmpty()).map(it -> it.name()),
+                command.stream()
+                    .filter(it -> it.routedTo() == null || !it.problems().isEmpty())
+                    .map(_ -> Setting.ROUTE_COMMAND.variable()))
             .flatMap(Function.identity())
             .findFirst();
     return new ClusterFacts(
         item,
         cluster.policy().observersRequired(),
-        address.isPresent() || !poolers.isEmpty() || !names.isEmpty(),
+        address.isPresent() || !poolers.isEmpty() || !names.isEmpty() || command.isPresent(),
         unconfirmed.map("The route through %s is not confirmed."::formatted).orElse(null),
         readiness.archives(cluster.id()),
         lastDrill);

@@ -51,7 +51,8 @@ final class ChecklistRules {
   }
 
   /**
-   * @param routeDeclared whether the cluster has a client address, a pooler or a DNS name
+   * @param routeDeclared whether the cluster has a client address, a pooler, a DNS name or a route
+   *     command
    * @param routeProblem why a declared route is not confirmed
    */
   record ClusterFacts(
@@ -284,7 +285,7 @@ final class ChecklistRules {
     String problem = facts.routeProblem();
     return problem == null
         ? done("The route of the applications leads to the primary.")
-        : new Result(problem, "The cluster's Clients tab shows the cause.");
+        : new Result(problem, "The cluster's Clients tab or its readiness shows the cause.");
   }
 
   private static boolean isRecent(@Nullable Instant at, Duration maxAge, Instant now) {

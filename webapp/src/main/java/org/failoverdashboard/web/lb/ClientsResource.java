@@ -22,6 +22,7 @@ import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.failover.api.AgentAddresses;
 import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.ClientPaths.AddressStatus;
+import org.failoverdashboard.failover.api.ClientPaths.CommandStatus;
 import org.failoverdashboard.failover.api.ClientPaths.DnsStatus;
 import org.failoverdashboard.failover.api.ClientPaths.PoolerStatus;
 import org.failoverdashboard.failover.api.ConnectionSetting;
@@ -60,7 +61,8 @@ public class ClientsResource {
       @Nullable AddressStatus address,
       @Nullable Integer haproxyPort,
       @Nullable Integer haproxyReadPort,
-      List<String> loadBalancers) {}
+      List<String> loadBalancers,
+      @Nullable CommandStatus routeCommand) {}
 
   @GET
   @Path("clusters/{name}/clients")
@@ -78,7 +80,8 @@ public class ClientsResource {
         paths.address(cluster.id()).orElse(null),
         inventory.port(name).map(ClusterPort::port).orElse(null),
         inventory.port(name).map(ClusterPort::readPort).orElse(null),
-        polls.addresses(cluster));
+        polls.addresses(cluster),
+        paths.command(cluster.id()).orElse(null));
   }
 
   @GET

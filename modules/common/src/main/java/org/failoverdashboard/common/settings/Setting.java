@@ -112,7 +112,8 @@ public enum Setting {
   BEFORE_PROMOTION_COMMAND(TEXT, "", "Hook that runs before a promotion"),
   AFTER_PROMOTION_COMMAND(TEXT, "", "Hook that runs after a promotion"),
   AFTER_FAILURE_COMMAND(TEXT, "", "After-failure hook"),
-  HOOK_TIMEOUT(duration("PT1S", "PT10M"), "PT30S", "Timeout of each hook"),
+  ROUTE_COMMAND(TEXT, "", "Command that routes clients to the primary"),
+  HOOK_TIMEOUT(duration("PT1S", "PT10M"), "PT30S", "Timeout of each hook and of the route command"),
 
   SECRET_KEY(KEY, "<generated>", "Encryption key"),
   SECRET_KEY_PREVIOUS(KEY, "", "Previous encryption key, during a rotation"),

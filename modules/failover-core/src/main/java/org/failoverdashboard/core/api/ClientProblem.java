@@ -3,7 +3,8 @@ package org.failoverdashboard.core.api;
 /**
  * A fault on the path from the applications to the primary.
  *
- * @param subject an address, a DNS name, or the node that a load balancer is wrong about
+ * @param subject an address, a DNS name, or the node that a load balancer or the route command is
+ *     wrong about
  */
 public record ClientProblem(Cause cause, String subject, String detail) {
   /** Each cause has one readiness check. */
@@ -22,6 +23,8 @@ public record ClientProblem(Cause cause, String subject, String detail) {
     LOAD_BALANCER_IGNORED,
     PRIMARY_UNROUTED,
     ADDRESS_MISROUTED,
-    ADDRESS_UNVERIFIED
+    ADDRESS_UNVERIFIED,
+    COMMAND_PENDING,
+    COMMAND_FAILING
   }
 }

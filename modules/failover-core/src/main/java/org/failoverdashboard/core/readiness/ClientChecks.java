@@ -31,6 +31,9 @@ final class ClientChecks {
           Evidence.CHECK_PASSES,
           "The checked routes lead to the primary");
 
+  private static final String COMMAND_REMEDY =
+      "Run FAILOVER_ROUTE_COMMAND on the leader instance's host and fix the error. It is retried until it succeeds.";
+
   static final List<ReadinessCheck> CHECKS =
       List.of(
           clientCheck("primary-unrouted", HOLDS_WRITES_UP, Cause.PRIMARY_UNROUTED)
@@ -114,6 +117,23 @@ final class ClientChecks {
                   "a cluster with a DNS name has nodes on different ports",
                   "Clients of {name} may use the wrong port after a failover: {value}.",
                   "Use the same port on all nodes."),
+          clientCheck("route-command-pending", HOLDS_WRITES_UP, Cause.COMMAND_PENDING)
+              .texts(
+                  "the route command has not succeeded for the current primary within 10 s",
+                  "Clients may not reach the primary {name}, because the route command {value}.",
+                  COMMAND_REMEDY)
+              .traits(Trait.MISROUTES_CLIENTS)
+              .outageAfterPromoting(ReadinessCheck::anyStandby)
+              .urgent("Clients misrouted")
+              .opens(MISROUTED),
+          clientCheck("route-command-failing", HOLDS_WRITES_UP, Cause.COMMAND_FAILING)
+              .texts(
+                  "the route command has succeeded for the current primary, but its repetition fails",
+                  "Clients would not follow a new primary, because the route command {value}.",
+                  COMMAND_REMEDY)
+              .outageAfterPromoting(ReadinessCheck::anyStandby)
+              .important("Route command fails")
+              .warning(ofSeconds(60), Evidence.CHECK_PASSES, "The route command succeeds again"),
           check("load-balancer-ignored", WORTH_KNOWING)
               .detect(ClientChecks::findIgnoredLoadBalancers)
               .texts(

@@ -167,6 +167,8 @@ class ReadinessTableTest {
         new Case(it -> it.clientProblem(Cause.POOLER_SESSION_MODE), "pooler-session-mode"),
         new Case(it -> it.clientProblem(Cause.DNS_NOT_UPDATED), "dns-not-updated"),
         new Case(it -> it.clientProblem(Cause.DNS_PORTS), "dns-ports"),
+        new Case(it -> it.clientProblem(Cause.COMMAND_PENDING), "route-command-pending"),
+        new Case(it -> it.clientProblem(Cause.COMMAND_FAILING), "route-command-failing"),
         new Case(it -> it.profile(TimingProfile.FASTEST), "fastest-profile"),
         new Case(
             _ ->

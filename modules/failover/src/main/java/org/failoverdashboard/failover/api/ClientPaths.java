@@ -7,7 +7,7 @@ import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.jspecify.annotations.Nullable;
 
-/** Provides the last observed state of the poolers and DNS names. Performs no I/O. */
+/** Provides the last observed state of the routes to the primary. Performs no I/O. */
 public interface ClientPaths {
   List<PoolerStatus> poolers(ClusterId cluster);
 
@@ -15,6 +15,16 @@ public interface ClientPaths {
 
   /** Is empty unless the cluster declares the address that applications use. */
   Optional<AddressStatus> address(ClusterId cluster);
+
+  /** Is empty unless a route command is configured for the cluster. */
+  Optional<CommandStatus> command(ClusterId cluster);
+
+  /**
+   * The state of the route command.
+   *
+   * @param routedTo the primary, if the command has succeeded for it
+   */
+  record CommandStatus(@Nullable String routedTo, List<ClientProblem> problems) {}
 
   /**
    * The state of the address that applications use.

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param signIn the credentials for all nodes
  * @param redis empty to run without Redis
  * @param rejoinCommand the command template; may be empty
- * @param hooks the fence command and hook settings; for in-process instances only
+ * @param hooks the fence command and hook settings
  */
 record LabInstanceSettings(
     String name,
@@ -34,7 +34,8 @@ record LabInstanceSettings(
       Map<String, HostPort> nodes,
       Credentials signIn,
       @Nullable String redis,
-      @Nullable String rejoinCommand) {}
+      @Nullable String rejoinCommand,
+      Map<String, String> hooks) {}
 
   LabInstanceSettings(
       String name, HostPort control, Map<String, HostPort> nodes, Credentials user) {
@@ -54,7 +55,8 @@ record LabInstanceSettings(
   /** For a process of its own. */
   void write(Path file) {
     Stored stored =
-        new Stored(name, control, nodes, signIn, redis.orElse(null), rejoinCommand.orElse(null));
+        new Stored(
+            name, control, nodes, signIn, redis.orElse(null), rejoinCommand.orElse(null), hooks);
     try {
       new JsonMapper().writeValue(file.toFile(), stored);
     } catch (IOException failure) {
@@ -70,6 +72,7 @@ record LabInstanceSettings(
         stored.nodes(),
         stored.signIn(),
         Optional.ofNullable(stored.redis()),
-        Optional.ofNullable(stored.rejoinCommand()));
+        Optional.ofNullable(stored.rejoinCommand()),
+        stored.hooks());
   }
 }

@@ -69,6 +69,8 @@ final class ModeledChecks {
           clientProblem(Cause.POOLER_MISROUTED),
           clientProblem(Cause.POOLER_PAUSED),
           clientProblem(Cause.DNS_NOT_UPDATED),
+          clientProblem(Cause.COMMAND_PENDING),
+          clientProblem(Cause.COMMAND_FAILING),
           (it, node) -> it.refusals.put(node, "28P01"),
           (it, node) -> it.refusals.put(node, "28000"),
           (it, node) -> it.rejectingClients.add(node),

@@ -30,6 +30,7 @@ import org.failoverdashboard.failover.api.ClientPaths.AddressStatus;
 import org.failoverdashboard.failover.api.ClientPaths.DnsStatus;
 import org.failoverdashboard.failover.api.ClientPaths.PoolerStatus;
 import org.failoverdashboard.failover.internal.FailoverErrorLog;
+import org.failoverdashboard.regions.api.hooks.Hook;
 import org.failoverdashboard.regions.api.inventory.ClientRouting;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Dns;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Endpoint;
@@ -41,8 +42,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a controller for each declared pooler, DNS name and client address, on its own thread, so
- * that an unresponsive one delays no other.
+ * Runs a controller for each declared pooler, DNS name, route command and client address, on its
+ * own thread, so that an unresponsive one delays no other.
  */
 @SingletonBean
 public final class ClientRouter implements Poolers, ClientPaths {
@@ -56,7 +57,9 @@ public final class ClientRouter implements Poolers, ClientPaths {
           Cause.POOLER_MISROUTED,
           Cause.POOLER_UNVERIFIED,
           Cause.ADDRESS_UNVERIFIED,
-          Cause.DNS_NOT_UPDATED);
+          Cause.DNS_NOT_UPDATED,
+          Cause.COMMAND_PENDING,
+          Cause.COMMAND_FAILING);
 
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
@@ -71,6 +74,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
   private static final class Routes {
     final Map<HostPort, PoolerController> poolers = new ConcurrentHashMap<>();
     final AtomicReference<@Nullable DnsController> dns = new AtomicReference<>();
+    final AtomicReference<@Nullable CommandController> command = new AtomicReference<>();
     final AtomicReference<@Nullable AddressMonitor> address = new AtomicReference<>();
     final Set<Semaphore> signals = ConcurrentHashMap.newKeySet();
     final Map<Cause, Long> graceEndNanos = new ConcurrentHashMap<>();
@@ -86,6 +90,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
   private final FailoverErrorLog errors;
   private final Map<ClusterId, Routes> routesByCluster = new ConcurrentHashMap<>();
   private final Set<Thread> runningThreads = ConcurrentHashMap.newKeySet();
+  private final CommandController.Permits commandPermits = new CommandController.Permits();
   private volatile boolean stopping;
 
   @Inject
@@ -100,11 +105,15 @@ public final class ClientRouter implements Poolers, ClientPaths {
     routesByCluster.values().removeIf(routes -> routes.signals.isEmpty());
     for (Cluster cluster : context.inventory().clusters()) {
       ClientRouting routing = configuredRouting(cluster.id());
-      if (!routing.equals(ClientRouting.NONE)) {
+      boolean hasCommand = hasCommand(cluster.id());
+      if (hasCommand || !routing.equals(ClientRouting.NONE)) {
         Routes routes = routesByCluster.computeIfAbsent(cluster.id(), _ -> new Routes());
         routing.poolers().forEach(pooler -> startPooler(cluster, routes, pooler));
         if (routing.dns() != null) {
           startDns(cluster, routes, routing.dns());
+        }
+        if (hasCommand) {
+          startCommand(cluster, routes);
         }
         if (routing.endpoint() != null) {
           startAddressMonitor(cluster, routes, routing.endpoint());
@@ -119,6 +128,15 @@ public final class ClientRouter implements Poolers, ClientPaths {
 
   private ClientRouting configuredRouting(ClusterId cluster) {
     return stopping ? ClientRouting.NONE : context.inventory().clientRouting(cluster);
+  }
+
+  private boolean hasCommand(ClusterId cluster) {
+    return !stopping
+        && context
+            .inventory()
+            .cluster(cluster)
+            .filter(it -> context.commands().has(Hook.ROUTE, it.name()))
+            .isPresent();
   }
 
   /** An edited pooler keeps its controller until that has resumed it. */
@@ -153,6 +171,23 @@ public final class ClientRouter implements Poolers, ClientPaths {
         () -> dns.equals(configuredRouting(cluster.id()).dns()),
         controller::reconcile,
         () -> routes.dns.set(null));
+  }
+
+  private void startCommand(Cluster cluster, Routes routes) {
+    if (routes.command.get() != null) {
+      return;
+    }
+    BooleanSupplier needed = () -> hasCommand(cluster.id());
+    CommandController controller =
+        new CommandController(cluster.id(), context, commandPermits, needed);
+    routes.command.set(controller);
+    startController(
+        cluster,
+        routes,
+        "route clients",
+        needed,
+        controller::reconcile,
+        () -> routes.command.set(null));
   }
 
   private void startAddressMonitor(Cluster cluster, Routes routes, Endpoint endpoint) {
@@ -291,6 +326,11 @@ public final class ClientRouter implements Poolers, ClientPaths {
   }
 
   @Override
+  public Optional<CommandStatus> command(ClusterId cluster) {
+    return findRoutes(cluster).map(routes -> routes.command.get()).map(CommandController::status);
+  }
+
+  @Override
   public List<DnsStatus> names(ClusterId cluster) {
     return findRoutes(cluster)
         .map(routes -> routes.dns.get())
@@ -310,6 +350,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
         Stream.of(
                 poolers(cluster).stream().map(PoolerStatus::problems),
                 names(cluster).stream().map(DnsStatus::problems),
+                command(cluster).stream().map(CommandStatus::problems),
                 address(cluster).stream().map(AddressStatus::problems))
             .flatMap(lists -> lists.flatMap(List::stream))
             .distinct()

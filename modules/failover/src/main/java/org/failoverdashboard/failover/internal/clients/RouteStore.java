@@ -1,6 +1,7 @@
 package org.failoverdashboard.failover.internal.clients;
 
 import jakarta.inject.Inject;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -14,10 +15,11 @@ import org.failoverdashboard.failover.internal.instances.LeaderLease;
 import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Shares the state of routes between instances: what was done to each pooler, and who reaches the
- * client address.
+ * Shares the state of routes between instances: what was done to each pooler, how the route command
+ * ended, and who reaches the client address.
  */
 @SingletonBean
 public record RouteStore(DataSource dataSource, LeaderLease lease) {
@@ -31,6 +33,14 @@ public record RouteStore(DataSource dataSource, LeaderLease lease) {
    * @param paused the databases that must be resumed
    */
   record Route(NodeId primary, List<String> paused) {}
+
+  /**
+   * The latest result of a route command.
+   *
+   * @param routed whether it has succeeded for this primary, even if a repetition failed
+   * @param error a verb phrase; null after a success
+   */
+  record CommandResult(NodeId primary, boolean routed, @Nullable String error) {}
 
   @Inject
   public RouteStore {}
@@ -99,6 +109,86 @@ public record RouteStore(DataSource dataSource, LeaderLease lease) {
         "delete from pooler_route where cluster_id = ? and pooler = ? and paused = '{}'",
         cluster.value(),
         pooler.toString());
+  }
+
+  /**
+   * Returns the term, if this instance holds the lease and the node is that term's published
+   * primary. An operation raises the term first, and an attempt for the former primary must not get
+   * it.
+   */
+  Optional<Long> settledTerm(ClusterId cluster, NodeId primary) throws SQLException {
+    return Sql.list(
+            dataSource,
+            LeaseGuardedStatements.LEASE_HELD_CTE
+                + """
+                select term from held, cluster
+                where id = ? and primary_node = ? and not exists (
+                  select from failover
+                  where cluster_id = cluster.id and state = 'RUNNING' and new_primary is null)
+                """,
+            row -> row.getLong(1),
+            LeaderLease.NAME,
+            lease.holder(),
+            lease.token(),
+            cluster.value(),
+            primary.value())
+        .stream()
+        .findFirst();
+  }
+
+  Optional<CommandResult> readCommand(ClusterId cluster) throws SQLException {
+    return Sql.list(
+            dataSource,
+            "select primary_node, routed, error from route_command where cluster_id = ?",
+            RouteStore::commandResult,
+            cluster.value())
+        .stream()
+        .findFirst();
+  }
+
+  CommandResult writeCommand(ClusterId cluster, long term, NodeId primary, @Nullable String error)
+      throws SQLException {
+    return Sql.list(
+            dataSource,
+            LeaseGuardedStatements.LEASE_HELD_CTE
+                + """
+                insert into route_command as stored (cluster_id, term, primary_node, routed, error)
+                select ?, ?, ?, ?, ?::text from held
+                on conflict (cluster_id) do update
+                set term = excluded.term, primary_node = excluded.primary_node, error = excluded.error,
+                    routed = excluded.routed or (stored.routed and stored.primary_node = excluded.primary_node)
+                returning primary_node, routed, error
+                """,
+            RouteStore::commandResult,
+            LeaderLease.NAME,
+            lease.holder(),
+            lease.token(),
+            cluster.value(),
+            term,
+            primary.value(),
+            error == null,
+            error)
+        .stream()
+        .findFirst()
+        .orElseThrow(() -> new SQLException("this instance is no longer the leader"));
+  }
+
+  /**
+   * Reports an outdated attempt that has just ended. It may have undone a later one, which the
+   * leader then repeats. A former leader calls this, so it needs no lease.
+   */
+  void invalidateCommandAfter(ClusterId cluster, long term, NodeId primary) throws SQLException {
+    Sql.update(
+        dataSource,
+        "update route_command set routed = false where cluster_id = ? and term >= ? and primary_node <> ?",
+        cluster.value(),
+        term,
+        primary.value());
+  }
+
+  private static CommandResult commandResult(ResultSet row) throws SQLException {
+    return new CommandResult(
+        new NodeId(row.getObject(1, UUID.class)), row.getBoolean(2), row.getString(3));
   }
 
   /** Asks the other instances to confirm the client address, and returns one that recently did. */

@@ -24,12 +24,13 @@ import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/** The dependencies of the pooler and DNS controllers. */
+/** The dependencies of the controllers that route clients. */
 @SingletonBean
 public record RoutingContext(
     Inventory inventory,
@@ -37,6 +38,7 @@ public record RoutingContext(
     LiveClusterViews views,
     NodeConnections connections,
     RouteStore store,
+    HookSettings commands,
     Leadership leadership,
     ManagerClient managers,
     PreflightChecks readiness,
@@ -45,12 +47,13 @@ public record RoutingContext(
   @Inject
   public RoutingContext {}
 
-  /**
-   * Poolers and names follow Patroni too, but are left alone if another manager owns the cluster.
-   */
   boolean mayAct(ClusterId cluster) {
-    return leadership.leading()
-        && (managers.manages(cluster) || readiness.cached(cluster).isOurs());
+    return leadership.leading() && isRoutedHere(cluster);
+  }
+
+  /** Routes follow Patroni too, but are left alone if another manager owns the cluster. */
+  boolean isRoutedHere(ClusterId cluster) {
+    return managers.manages(cluster) || readiness.cached(cluster).isOurs();
   }
 
   boolean isOwnershipKnown(ClusterId cluster) {
@@ -73,6 +76,11 @@ public record RoutingContext(
   boolean acceptsWrites(ClusterId cluster, Node node) {
     return nodes(cluster).stream()
         .anyMatch(it -> it.node().id().equals(node.id()) && it.acceptsWrites());
+  }
+
+  boolean isSoleWriter(ClusterId cluster, Node node) {
+    return acceptsWrites(cluster, node)
+        && nodes(cluster).stream().filter(NodeObservations::acceptsWrites).count() == 1;
   }
 
   /**

@@ -12,7 +12,8 @@ public enum Hook {
   BEFORE_PROMOTION("before-promotion hook"),
   AFTER_PROMOTION("after-promotion hook"),
   AFTER_FAILURE("after-failure hook"),
-  RESTART("restart command");
+  RESTART("restart command"),
+  ROUTE("route command");
 
   private final String label;
 
@@ -35,12 +36,16 @@ public enum Hook {
           case FENCE, FENCE_TEST, RESTART -> nodePlaceholders("node");
           case BEFORE_PROMOTION, AFTER_PROMOTION ->
               Stream.concat(nodePlaceholders("old_primary"), nodePlaceholders("new_primary"));
+          case ROUTE -> nodePlaceholders("new_primary");
           case AFTER_FAILURE -> Stream.concat(nodePlaceholders("old_primary"), Stream.of("rule"));
         };
     Stream<String> commonPlaceholders =
-        this == FENCE_TEST || this == RESTART
-            ? Stream.of("cluster")
-            : Stream.of("cluster", "operation", "incident", "term");
+        switch (this) {
+          case FENCE_TEST, RESTART -> Stream.of("cluster");
+          case ROUTE -> Stream.of("cluster", "term");
+          case FENCE, BEFORE_PROMOTION, AFTER_PROMOTION, AFTER_FAILURE ->
+              Stream.of("cluster", "operation", "incident", "term");
+        };
     return Stream.concat(commonPlaceholders, specificPlaceholders).toList();
   }
 

@@ -17,7 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.settings.Setting;
 
-/** Parses the fence, restart and hook commands, for the launcher's check and for the server. */
+/**
+ * Parses the fence, restart, route and hook commands, for the launcher's check and for the server.
+ */
 public final class HookSettings {
 
   private static final List<Setting> TIMEOUT_SETTINGS =
@@ -81,7 +83,7 @@ public final class HookSettings {
         switch (hook) {
           case FENCE, FENCE_TEST -> Setting.FENCE_TIMEOUT;
           case RESTART -> Setting.RESTART_TIMEOUT;
-          case BEFORE_PROMOTION, AFTER_PROMOTION, AFTER_FAILURE -> Setting.HOOK_TIMEOUT;
+          case BEFORE_PROMOTION, AFTER_PROMOTION, AFTER_FAILURE, ROUTE -> Setting.HOOK_TIMEOUT;
         };
     return timeoutsBySetting.getOrDefault(
         setting.variable() + clusterSuffix(cluster),

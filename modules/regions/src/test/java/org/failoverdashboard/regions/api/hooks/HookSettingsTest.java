@@ -56,6 +56,7 @@ class HookSettingsTest {
     "FAILOVER_AFTER_FAILURE_COMMAND, /bin/true \"a, unclosed quote",
     "FAILOVER_AFTER_FAILURE_COMMAND, /bin, not an executable file",
     "FAILOVER_FENCE_TEST_COMMAND_FOR_A, /bin/true  {node}, would fence healthy nodes",
+    "FAILOVER_ROUTE_COMMAND, /bin/true {term} {new_primary_host} {incident}, placeholder {incident}",
     "FAILOVER_FENCE_TIMEOUT, 30, PT1S to PT10M",
     "FAILOVER_HOOK_TIMEOUT, PT0S, PT1S to PT10M"
   })
