@@ -174,6 +174,7 @@ install_prerequisites() {
       need "$purpose" nftables /usr/sbin/nft
       need "$purpose" pgbouncer /usr/sbin/pgbouncer
       need "$purpose" knot /usr/sbin/knotd
+      need "$purpose" keepalived /usr/sbin/keepalived
       /usr/bin/python3 -c 'import psycopg2' 2>/dev/null || need "$purpose" python3-psycopg2
       find_node
       progress "Installing node-postgres" "$log" npm install --prefix "$REPO/target/node-postgres" --prefer-offline \

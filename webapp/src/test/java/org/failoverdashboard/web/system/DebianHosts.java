@@ -96,8 +96,11 @@ final class DebianHosts implements AutoCloseable {
         });
   }
 
-  /** Runs {@code ./failover start} with that setting, and returns when it is ready. */
-  void start(String command, String setting) throws IOException {
+  /**
+   * Runs {@code ./failover start} with that setting, and returns when it is ready. The process is
+   * nsenter, the parent of the JVM.
+   */
+  Process start(String command, String setting) throws IOException {
     Path logFile = directory.resolveSibling("start.log");
     ProcessBuilder builder = launcher(command);
     int equalsIndex = setting.indexOf('=');
@@ -113,6 +116,7 @@ final class DebianHosts implements AutoCloseable {
           assertThat(process.isAlive()).as(text).isTrue();
           return text.contains("is ready:") && text.contains("Ctrl-C stops");
         });
+    return process;
   }
 
   /** Returns the password from the command that the start command names. */

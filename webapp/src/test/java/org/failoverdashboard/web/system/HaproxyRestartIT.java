@@ -378,7 +378,7 @@ final class HaproxyRestartIT {
     return text.replace("/run/haproxy", directory + "").replace("/var/lib/haproxy", directory + "");
   }
 
-  private static String codeBlock(String page, String prefix) throws IOException {
+  static String codeBlock(String page, String prefix) throws IOException {
     String text = Files.readString(Path.of("..", "docs", page));
     int start =
         text.indexOf("\n" + prefix) < 0 ? text.indexOf(prefix) : text.indexOf("\n" + prefix) + 1;
