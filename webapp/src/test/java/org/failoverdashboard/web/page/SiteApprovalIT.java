@@ -48,10 +48,11 @@ final class SiteApprovalIT extends BrowserFaultTestBase {
   void pageOffersTheApprovalWithItsRisks() {
     dashboardBrowser.signIn("/clusters/catalog/readiness").awaitLive();
     Locator sites = dashboardBrowser.find("#coverage [data-scope=DOMAIN]");
-    assertThat(sites).containsText(new String[] {primary.region(), "Writes continue"});
+    assertThat(sites).containsText(new String[] {"On approval", "Writes continue"});
     assertThat(dashboardBrowser.find("#coverage [data-scope=HOST]")).containsText("On approval");
     assertVisibleAtAllWidths("sites-readiness", sites.last());
 
+    dashboardBrowser.open("/clusters/catalog").awaitLive();
     primary.server().pause();
 
     Locator approve = dashboardBrowser.find("#verdict [data-do=failover]");

@@ -6,6 +6,7 @@ import java.time.Duration;
 import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,13 +19,19 @@ class TwoSitesIT extends DedicatedLab {
   @Override
   FaultLab.Plan plan() {
     return FaultLab.plan()
-        .nodes("eu", "eu", "us")
+        .nodes("eu", "eu2", "us")
         .policy(Policies.withShortDelays("other_domains", "manual"));
+  }
+
+  /** The lab names each node after its region, so the two at home start in different ones. */
+  @BeforeEach
+  void joinHomeRegions() {
+    lab.updateNode(lab.cluster.nodes().get(1), "region_code", "eu");
   }
 
   private LabNode standbyIn(String region) {
     return lab.standbys().stream()
-        .filter(it -> it.region().equals(region))
+        .filter(it -> it.region().startsWith(region))
         .findFirst()
         .orElseThrow();
   }
