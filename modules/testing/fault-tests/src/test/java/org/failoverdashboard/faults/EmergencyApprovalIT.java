@@ -45,10 +45,21 @@ class EmergencyApprovalIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, none", "2, none", "2, domain"})
-  void oneCommandResumesWritesAndTheReturningSiteDoesNotWrite(int remoteStandbys, String goal)
-      throws Exception {
+  @CsvSource({"1, none, false", "2, none, true", "2, domain, false"})
+  void oneCommandResumesWritesAndTheReturningSiteDoesNotWrite(
+      int remoteStandbys, String goal, boolean listForEachSite) throws Exception {
     start(remoteStandbys, goal);
+    if (listForEachSite) {
+      for (List<LabNode> site : List.of(home, remote)) {
+        site.forEach(node ->
+            lab.execute(
+                node,
+                "alter system set synchronous_standby_names = 'ANY 1 (\"%s\", \"%s\")'"
+                    .formatted(site.getFirst().name(), site.getLast().name()),
+                "select pg_reload_conf()"));
+      }
+      lab.sleep(Duration.ofSeconds(2));
+    }
     LabNode former = home.getFirst();
     isolateHome();
     // The guard writes this fence when the host boots.

@@ -96,14 +96,14 @@ final class EmergencyAttempt implements FailoverAdvisor {
       throws InterruptedException, IOException {
     String note = "";
     if (log.entry().steps().stage() == Stage.AWAITING_STANDBY) {
-      if (!commitAlone) {
+      if (!commitAlone && !commitsWithStandby(primary)) {
         return new EmergencyResponse(
             Outcome.FAILED,
             primary.name()
                 + " is the primary, but its commits wait for a synchronous standby. Run the command again when a standby can connect, or add --override commit-alone.");
       }
       try {
-        note = "\nWARNING: " + commitAlone(primary, request) + ".";
+        note = commitAlone ? "\nWARNING: " + commitAlone(primary, request) + "." : "";
       } catch (NodeOperationException failure) {
         return failed(
             "suspended",
@@ -127,6 +127,29 @@ final class EmergencyAttempt implements FailoverAdvisor {
                 log.describeLoss(),
                 topology.oldPrimaryName(),
                 note));
+  }
+
+  /** The failover goes by the former primary's list, but each site can have its own. */
+  private boolean commitsWithStandby(Node primary) throws InterruptedException {
+    if (streaming.isEmpty()) {
+      return false;
+    }
+    try {
+      servers.verifyWrite(primary, true, StepTimeouts.DEFAULT.prove());
+    } catch (NodeOperationException _) {
+      return false;
+    }
+    listener.writable(primary);
+    listener.streamingAgain(
+        topology.standbys().stream().filter(node -> streaming.contains(node.name())).toList(),
+        missingStandbys(primary));
+    return true;
+  }
+
+  private List<Node> missingStandbys(Node primary) {
+    return topology.standbys().stream()
+        .filter(node -> !node.id().equals(primary.id()) && !streaming.contains(node.name()))
+        .toList();
   }
 
   private String commitAlone(Node primary, ManualFailoverRequest request)
@@ -161,11 +184,7 @@ final class EmergencyAttempt implements FailoverAdvisor {
     servers.verifyWrite(primary, true, StepTimeouts.DEFAULT.prove());
     emit.accept("cluster.commits_alone");
     listener.writable(primary);
-    listener.streamingAgain(
-        List.of(),
-        topology.standbys().stream()
-            .filter(node -> !node.id().equals(primary.id()) && !streaming.contains(node.name()))
-            .toList());
+    listener.streamingAgain(List.of(), missingStandbys(primary));
     return change;
   }
 

@@ -103,7 +103,7 @@ public record EmergencyFailoverService(
 
   @Override
   public Optional<EmergencyApproval> pending(ClusterId id) {
-    if (context.leadership().reachesDatabase()) {
+    if (reconciler.outageDuration().compareTo(MIN_OUTAGE) < 0) {
       return Optional.empty();
     }
     return context

@@ -27,15 +27,19 @@ import org.failoverdashboard.regions.api.inventory.Node;
  */
 @SingletonBean
 final class EmergencyReconciler {
+  private static final Duration STATUS_DELAY = Duration.ofSeconds(30);
+
   private final EmergencyContext context;
   private final EmergencyStore store;
   private volatile long availableNanos;
+  private volatile long renewedNanos;
 
   @Inject
   EmergencyReconciler(EmergencyContext context, EmergencyStore store) {
     this.context = context;
     this.store = store;
     this.availableNanos = context.time().nanoTime();
+    this.renewedNanos = availableNanos - STATUS_DELAY.toNanos();
   }
 
   @Produces
@@ -50,11 +54,22 @@ final class EmergencyReconciler {
     return Duration.ofNanos(context.time().nanoTime() - availableNanos);
   }
 
-  private void reconcile() throws IOException, SQLException {
-    // The status of a silent database changes only when a statement times out.
+  /**
+   * The status of a silent database changes only when a statement times out, so an outage counts
+   * from the last lease renewal. An instance that stays out of the election has only the status.
+   */
+  private void recordAvailability() {
+    long now = context.time().nanoTime();
     if (context.leadership().reachesDatabase()) {
-      availableNanos = context.time().nanoTime();
+      renewedNanos = now;
+      availableNanos = now;
+    } else if (context.isDatabaseAvailable() && now - renewedNanos >= STATUS_DELAY.toNanos()) {
+      availableNanos = now;
     }
+  }
+
+  private void reconcile() throws IOException, SQLException {
+    recordAvailability();
     for (ClusterId cluster :
         context.journal().all().stream().map(EmergencyRecord::cluster).distinct().toList()) {
       ClusterObserved observed = context.monitoring().cluster(cluster).orElse(null);
