@@ -91,7 +91,8 @@ class EmergencyFailoverCommandIT extends LauncherHosts {
   void clientsWriteAgainAndTheReturningGroupAdoptsTheResult() throws Exception {
     List<String> commands =
         Files.readAllLines(Path.of("../../docs/operations/troubleshooting.md")).stream()
-            .filter(line -> line.contains("sudo failover emergency-failover") && !line.contains("--approve"))
+            .filter(line ->
+                line.contains("sudo failover emergency-failover") && !line.contains("--approve"))
             .map(line -> line.replace("sudo failover", "").strip())
             .toList();
     String plan = commands.getFirst();
