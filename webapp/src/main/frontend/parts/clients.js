@@ -21,8 +21,9 @@ export function clients(cluster, paths, panel) {
     if (polled) timer = setTimeout(() => (document.hidden || document.body.classList.contains("frozen") ? again() : load()), POLL_MS);
   };
   const load = () =>
-    ask(`/clusters/${encodeURIComponent(cluster)}/clients`).then(({ address, poolers, dns, settings, haproxy_port: port, haproxy_read_port: readPort }) => {
-      show(paths, polled && address && endpoint(address), polled && poolers.map(pooler), polled && dns.map(name));
+    ask(`/clusters/${encodeURIComponent(cluster)}/clients`).then(({ address, poolers, dns, route_command: command, settings, haproxy_port: port, haproxy_read_port: readPort }) => {
+      polled ||= Boolean(command);
+      show(paths, polled && address && endpoint(address), polled && poolers.map(pooler), polled && dns.map(name), command && routeCommand(command));
       if (panel) show(panel, port && h("p", { "data-key": "ports" }, `HAProxy ports: ${port} for writes, ${readPort} for reads.`), settings.map(setting));
     }, ({ message }) => show(polled || !panel ? paths : panel, h("p", { class: "quiet" }, message))).finally(again);
   return (declared) => {
@@ -40,6 +41,8 @@ function pooler({ address, databases, paused, active_clients: active, waiting_cl
 const endpoint = ({ address, routed_to: node, problems }) => box(address, look(problems, node), `Client address${node ? ` → ${node}` : ""}`, problems);
 
 const name = ({ name: text, role, addresses, problems }) => box(text, look(problems, addresses.length), `DNS · ${role} → ${addresses.join(", ") || "unknown"}`, problems);
+
+const routeCommand = ({ routed_to: node, problems }) => box("Route command", look(problems, node), `Route to the primary${node ? ` → ${node}` : ""}`, problems);
 
 const look = (problems, known) => (problems.length > 0 ? ATTENTION : known ? ROUTING : CHECKING);
 
