@@ -38,5 +38,5 @@ export const coverage = ({ coverage: rows = [], last_drill_at: drill, wal_covera
     { "data-key": "coverage", class: "coverage" },
     table("What each kind of failure would mean", ["Failure", "Recovery", "Can be lost", "Outage", "Last proved"], rows.map(row)),
     h("p", { class: "quiet", "data-key": "drill" }, "Last drill or switchover: ", when(drill)),
-    wal.length > 0 && h("p", { class: "quiet", "data-key": "wal" }, "Without a full copy, at the current WAL rate: ", wal.map(({ summary }) => summary).join(" ")),
+    wal.length > 0 && h("p", { class: "quiet", "data-key": "wal" }, "Without a full copy: ", wal.map(({ summary }) => summary).join(" ")),
   );
