@@ -84,7 +84,7 @@ final class SiteApprovalIT extends BrowserFaultTestBase {
     Assertions.assertThat(alert.path("summary").asText()).contains(standby.name(), "at risk");
     Assertions.assertThat(openAlert("failover-refused")).isEmpty();
     Assertions.assertThat(system.runCli("failover catalog --yes --reason test"))
-        .contains("name it as the target");
+        .contains("as the named target");
     Assertions.assertThat(standby.isStandby()).isTrue();
 
     String output =

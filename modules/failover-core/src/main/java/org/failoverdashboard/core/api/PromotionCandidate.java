@@ -24,7 +24,7 @@ public record PromotionCandidate(
     @Nullable Drawback drawback,
     boolean inPrimaryRegion) {
   /** The blocker of a standby that would be eligible as the named target of a request. */
-  public static final String NEEDS_APPROVAL = "is promoted only on approval: name it as the target";
+  public static final String NEEDS_APPROVAL = "is promoted only on approval, as the named target";
 
   public boolean awaitsApproval() {
     return NEEDS_APPROVAL.equals(blockedBy);

@@ -18,6 +18,7 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
@@ -36,6 +37,7 @@ final class ProtectionChecks {
                   context.snapshot().primary().stream()
                       .map(primary -> primary.node().region())
                       .filter(region -> region.equals(context.deployment().controlRegion()))
+                      .filter(region -> !leavesOnlyOnApproval(context.cluster(), region))
                       .map(region ->
                           Hit.clusterWide(region, suggestControlRegion(context.deployment()))))
               .texts(
@@ -237,5 +239,13 @@ final class ProtectionChecks {
                         .filter(server -> server.node().name().equals(failure.node()))
                         .map(server ->
                             Hit.onServer(server, peer.instance(), failure.kind().description()))));
+  }
+
+  /** The loss of the region then starts no failover that the control database could delay. */
+  private static boolean leavesOnlyOnApproval(Cluster cluster, String region) {
+    return cluster.distinguishesSites()
+        && cluster.nodes().stream()
+            .filter(it -> !it.region().equals(region) && it.promotion() != Promotion.NEVER)
+            .allMatch(cluster::needsApproval);
   }
 }
