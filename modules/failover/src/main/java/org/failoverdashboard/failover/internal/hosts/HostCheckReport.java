@@ -46,7 +46,7 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
         .toList();
   }
 
-  /** Also tells the guard which peers can replace this node on approval. */
+  /** Also passes to the guard the peers that can replace this node on approval. */
   List<String> scriptArguments(Cluster cluster) {
     List<String> arguments = new ArrayList<>(scriptArguments());
     arguments.add(

@@ -36,7 +36,7 @@ class HostCheckReportTest {
   }
 
   @Test
-  void tellsTheGuardWhichPeersNeedApproval() {
+  void passesPeersThatNeedApprovalToTheGuard() {
     Node manual = node("c").with(Promotion.MANUAL);
     Cluster cluster =
         Clusters.orders(NodeFixtures.id("orders"), List.of(node("a"), node("b"), manual));
