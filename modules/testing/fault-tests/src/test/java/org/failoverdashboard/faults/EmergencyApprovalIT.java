@@ -194,6 +194,9 @@ class EmergencyApprovalIT {
     EmergencyResponse response = submit(approval.target(), approval.overrides(), approval.digest());
     assertThat(response.outcome()).as(response.text()).isEqualTo(Outcome.COMPLETED);
     assertThat(pending()).isEmpty();
+    // Readiness would otherwise cite this outage as the proof of an automatic failover.
+    assertThat(lab.emittedEvents("incident.confirmed").getLast().payload())
+        .contains("automatic=false");
     return lab.cluster.node(approval.target());
   }
 

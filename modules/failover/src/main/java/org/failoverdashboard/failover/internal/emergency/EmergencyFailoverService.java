@@ -339,7 +339,7 @@ public record EmergencyFailoverService(
     incident.suspected(snapshot.diagnosis());
     Decision decision = plan.decision();
     incident.confirmed(
-        snapshot,
+        snapshot.withRequest(failoverRequest),
         decision.with(
             decision.outcome(),
             "emergency failover %s; overrides: %s"
