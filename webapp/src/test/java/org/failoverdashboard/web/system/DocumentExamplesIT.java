@@ -184,6 +184,8 @@ final class DocumentExamplesIT {
             switch (command) {
               // These need an outage, so the server must refuse them here.
               case "failover", "commit-alone" -> List.of(3);
+              // The lab's rejoin command cannot save diverged WAL, so a rewind must be refused.
+              case "rebuild" -> List.of(example.contains("--rewind") ? 3 : 0);
               case "readiness" -> List.of(0, 3);
               default -> List.of(0);
             });
