@@ -2,9 +2,12 @@ package org.failoverdashboard.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -75,6 +78,7 @@ class EmergencyApprovalIT {
     assertThat(unnamed.text()).endsWith(approval.command());
     lab.assertNonePromoted(remote);
 
+    long term = lab.term();
     long start = lab.time.nanoTime();
     LabNode primary = approve(approval);
     lab.await("the route", () -> routed(survivor).equals(List.of(primary.name())));
@@ -82,6 +86,7 @@ class EmergencyApprovalIT {
     System.out.printf("Result: Writes resumed %d ms after the approval%n", outage.toMillis());
     // The rest of the 10 s is for starting the command, and for HAProxy's next check.
     assertThat(outage).isLessThan(Duration.ofSeconds(6));
+    assertThat(directory.resolve("route")).hasContent((term + 1) + " " + primary.name());
 
     home.forEach(node -> node.server().start());
 
@@ -146,6 +151,10 @@ class EmergencyApprovalIT {
     FaultLab.Plan plan =
         FaultLab.plan()
             .instances("remote")
+            .hooks(
+                Map.of(
+                    "FAILOVER_ROUTE_COMMAND",
+                    "/bin/bash '%s' {term} {new_primary}".formatted(routeCommand())))
             .nodes(
                 Stream.of("eu", "eu2", "us", "us2")
                     .limit(2 + remoteStandbys)
@@ -164,6 +173,17 @@ class EmergencyApprovalIT {
                 .noneMatch(
                     node -> FaultLab.queryText(node, "show synchronous_standby_names").isEmpty()));
     lab.awaitHealthy();
+  }
+
+  /** Each route fails at its first attempt. */
+  private Path routeCommand() throws IOException {
+    return Files.writeString(
+        directory.resolve("route.sh"),
+"""
+cd "${0%/*}"
+mkdir "tried-$1-$2" 2>/dev/null && exit 1
+echo "$1 $2" >route
+""");
   }
 
   private void isolateHome() {

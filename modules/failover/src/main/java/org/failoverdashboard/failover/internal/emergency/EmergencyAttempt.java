@@ -113,6 +113,9 @@ final class EmergencyAttempt implements FailoverAdvisor {
       context.journal().save(log.entry().with(Stage.COMPLETED));
     }
     context.refreshedSnapshot(cluster.id());
+    note +=
+        new EmergencyRoute(context.commands(), context.time())
+            .update(cluster.name(), primary, log.entry().term());
     return new EmergencyResponse(
         Outcome.COMPLETED,
         """

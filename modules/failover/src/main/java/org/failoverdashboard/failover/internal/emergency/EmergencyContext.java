@@ -20,6 +20,7 @@ import org.failoverdashboard.failover.internal.servers.WalSenderBlocker;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -39,6 +40,7 @@ record EmergencyContext(
     WalSenderBlocker walSenderBlocker,
     ParallelExecutor executor,
     HookRunner hooks,
+    HookSettings commands,
     EventEmitter emitter,
     Time time) {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);

@@ -386,7 +386,7 @@ public record EmergencyFailoverService(
     Fence:      detach the standbys, %sand make the primary read-only if it responds
     Promote:    %s, at %s
     Repoint:    %s
-    Clients:    load balancers that ask this instance follow; PgBouncer and DNS are not updated, and the route command does not run
+    Clients:    load balancers that ask this instance follow, and any route command runs; PgBouncer and DNS are not updated
     Data loss:  %s\
     """
             .formatted(
