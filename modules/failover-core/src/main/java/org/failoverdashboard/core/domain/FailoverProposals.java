@@ -21,7 +21,9 @@ import org.failoverdashboard.regions.api.inventory.Node;
 /**
  * Works out the request that approves a failover, so that the operator needs one step.
  *
- * <p>Invariant: the rules of an ordinary manual failover accept the proposal on this snapshot.
+ * <p>Invariant: the rules of an ordinary manual failover accept the proposal on this snapshot. A
+ * readiness finding can change its target, but never hides it: the finding may be outdated, and the
+ * request checks again.
  */
 public final class FailoverProposals {
   private static final Actor OPERATOR = Actor.user("operator");
@@ -35,7 +37,7 @@ public final class FailoverProposals {
 
   /** Returns nothing unless the primary has failed and only an approval can replace it. */
   public static Optional<Proposal> of(DecisionSnapshot snapshot, Readiness readiness) {
-    if (!readiness.isOurs()
+    if (readiness.monitorOnly()
         || snapshot.cluster().nodes().stream().noneMatch(snapshot.cluster()::needsApproval)) {
       return Optional.empty();
     }
@@ -43,9 +45,14 @@ public final class FailoverProposals {
     if (!facts.failoverRequired() || facts.approvalRefusal().isEmpty()) {
       return Optional.empty();
     }
-    return facts.candidates().stream()
-        .filter(PromotionCandidate::awaitsApproval)
-        .flatMap(it -> propose(snapshot.ifLeading(), readiness, it.node()).stream())
+    List<Node> targets =
+        facts.candidates().stream()
+            .filter(PromotionCandidate::awaitsApproval)
+            .map(PromotionCandidate::node)
+            .toList();
+    return Stream.of(ReadinessRules.afterPrimaryFailure(readiness), Readiness.NO_FINDINGS)
+        .flatMap(findings ->
+            targets.stream().flatMap(it -> propose(snapshot.ifLeading(), findings, it).stream()))
         .findFirst();
   }
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.readiness;
 
+import org.failoverdashboard.regions.api.inventory.Node;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
@@ -140,8 +141,7 @@ public final class PromotionChecks {
               .traits(Trait.MAY_PREVENT_FAILOVER),
           check("nobody-left", FORBIDS_BOTH)
               .given(context ->
-                  context.candidates().allMatch(it -> context.blocksPromotion(it.node())))
-              .inCluster(context -> context.candidates().map(it -> it.node().name()))
+                  possibleTargets(context).allMatch(context::blocksPromotion)).inCluster(context -> possibleTargets(context).map(Node::name))
               .texts(
                   "an earlier check blocks every candidate",
                   "No standby is fit for promotion: other findings block {name}.",
@@ -181,7 +181,11 @@ public final class PromotionChecks {
             .anyMatch(it -> it.node().equals(standby.node()) && it.synchronous() && !it.eligible());
   }
 
-  private static boolean needsApproval(ReadinessContext context) {
+  private static Stream<Node> possibleTargets(ReadinessContext context) {
+return context.lost().candidates().stream().filter(it -> it.eligible() || it.awaitsApproval()).map(PromotionCandidate::node);
+}
+
+private static boolean needsApproval(ReadinessContext context) {
     return context.lost().rule().equals(ProposedFailover.RULE);
   }
 

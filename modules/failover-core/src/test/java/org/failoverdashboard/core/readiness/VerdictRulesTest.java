@@ -9,6 +9,7 @@ import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
+import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.core.domain.PromotionForecaster;
@@ -59,6 +60,43 @@ class VerdictRulesTest {
   void currentFailoverRefusalOverridesCachedPassingChecks() {
     assertThat(verdict(TestCluster.healthy().refuses("beta").refuses("gamma")).state())
         .isEqualTo(FailoverState.NOT_READY);
+  }
+
+  private static Stream<Arguments> checksDuringAnOutage() {
+    return Stream.of(
+        Arguments.of(healthy(), "beta"),
+        Arguments.of(healthy().refusesConnection("alpha", "08001").refusesConnection("beta", "08001"), "gamma"),
+        Arguments.of(
+            healthy()
+                .refusesConnection("alpha", "08001")
+                .set("beta", "recovery_target_name", "backup"),
+            "gamma"),
+        Arguments.of(
+            healthy().refusesConnection("beta", "08001").refusesConnection("gamma", "08001"),
+            "beta"));
+  }
+
+  /** The last check can have run during the outage, or while the standbys were unreachable. */
+  @ParameterizedTest
+  @MethodSource("checksDuringAnOutage")
+  void findingsChangeTheProposedTargetButNeverHideTheApproval(Answers lastCheck, String target) {
+    TestCluster lost =
+        TestCluster.deadPrimary()
+            .manual("beta")
+            .manual("gamma")
+            .receivesNothing("beta", 1000)
+            .receivesNothing("gamma", 1000)
+            .maxLossBytes(1 << 20);
+    FailoverVerdict verdict =
+        VerdictRules.of(
+            lost.snapshot(),
+            lastCheck.readiness(),
+            PromotionForecaster.forecast(lost.snapshot(), lastCheck.readiness()));
+
+    assertThat(verdict.proposal())
+        .isNotNull()
+        .extracting(ProposedFailover::target)
+        .isEqualTo(target);
   }
 
   private static Stream<Arguments> findingsThatStopNoFailover() {

@@ -90,6 +90,16 @@ record ClusterServers(Shape shape, List<Host> nodes) {
     return nodes.stream().map(Host::name).filter(name -> !following.contains(name)).toList();
   }
 
+  /** Does what the finding {@code replay-held-up} advises. */
+  void endStandbyQueries(Host node) {
+    Workers.inSession(
+        url(node),
+        connection ->
+            Sql.execute(
+                connection,
+                "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'app' and pg_is_in_recovery()"));
+  }
+
   Set<Long> storedIds(String primary) {
     return Set.copyOf(sql(node(primary)).numbers("select id from ledger"));
   }

@@ -90,7 +90,7 @@ final class Operator {
             .orElse(" (commits wait)");
   }
 
-  /** The switchover is repeated, because it is refused while a standby catches up. */
+  /** The switchover is refused while a standby catches up, or while a query holds up its replay. */
   String returnHome(Host primary) {
     String target = servers.nodes().getFirst().name();
     long start = now();
@@ -99,6 +99,7 @@ final class Operator {
     String outcome = switchOver(target);
     while (!outcome.equals("COMPLETED") && now() - start < ALERT_LIMIT.toMillis()) {
       context.pause(Duration.ofSeconds(5));
+      servers.endStandbyQueries(servers.nodes().getFirst());
       outcome = switchOver(target);
     }
     fault.ifPresent(it -> installation.faults().end(it, now()));
