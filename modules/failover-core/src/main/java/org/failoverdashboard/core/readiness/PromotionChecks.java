@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.readiness;
 
-import org.failoverdashboard.regions.api.inventory.Node;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
@@ -18,6 +17,7 @@ import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.ProposedFailover;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Checks for conditions that prevent the promotion of a standby. */
 public final class PromotionChecks {
@@ -140,8 +140,8 @@ public final class PromotionChecks {
                   "Make {node} promotable, or remove it from synchronous_standby_names.")
               .traits(Trait.MAY_PREVENT_FAILOVER),
           check("nobody-left", FORBIDS_BOTH)
-              .given(context ->
-                  possibleTargets(context).allMatch(context::blocksPromotion)).inCluster(context -> possibleTargets(context).map(Node::name))
+              .given(context -> possibleTargets(context).allMatch(context::blocksPromotion))
+              .inCluster(context -> possibleTargets(context).map(Node::name))
               .texts(
                   "an earlier check blocks every candidate",
                   "No standby is fit for promotion: other findings block {name}.",
@@ -182,10 +182,12 @@ public final class PromotionChecks {
   }
 
   private static Stream<Node> possibleTargets(ReadinessContext context) {
-return context.lost().candidates().stream().filter(it -> it.eligible() || it.awaitsApproval()).map(PromotionCandidate::node);
-}
+    return context.lost().candidates().stream()
+        .filter(it -> it.eligible() || it.awaitsApproval())
+        .map(PromotionCandidate::node);
+  }
 
-private static boolean needsApproval(ReadinessContext context) {
+  private static boolean needsApproval(ReadinessContext context) {
     return context.lost().rule().equals(ProposedFailover.RULE);
   }
 

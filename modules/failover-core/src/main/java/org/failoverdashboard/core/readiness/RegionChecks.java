@@ -34,7 +34,7 @@ final class RegionChecks {
               .texts(
                   "the cluster spans regions, but a commit can be acknowledged before it has left the primary's region",
                   "The loss of region {name} can lose acknowledged commits, because they do not wait for another region.",
-                  "Enable synchronous replication with the goal region on the cluster's inventory page, which shows the expected commit latency. If it is enabled, restore a standby in another region. In a list that you manage, name only standbys in other regions."),
+                  "Enable synchronous replication with the goal region or domain on the cluster's inventory page, which shows the expected commit latency. If it is enabled, restore a standby in another region. In a list that you manage, name only standbys in other regions."),
           check("region-prevents-failover", WORTH_KNOWING)
               .detect(RegionChecks::findRegionsPreventingFailover)
               .texts(

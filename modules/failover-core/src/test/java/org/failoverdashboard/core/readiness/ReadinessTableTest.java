@@ -430,8 +430,12 @@ class ReadinessTableTest {
             "password-refused beta",
             "password-refused gamma"),
         new Case(it -> new Answers(TestCluster.healthy().paused()), "refused-by-rule"),
-// A standby that needs approval is still fit for a requested promotion.
-new Case(_ -> new Answers(TestCluster.healthy().manual("gamma")).set("beta", "recovery_target_name", "backup"), "recovery-target beta"),
+        // A standby that needs approval is still fit for a requested promotion.
+        new Case(
+            _ ->
+                new Answers(TestCluster.healthy().manual("gamma"))
+                    .set("beta", "recovery_target_name", "backup"),
+            "recovery-target beta"),
         new Case(
             _ -> new Answers(TestCluster.healthy().manual("beta").manual("gamma")),
             "needs-approval"),

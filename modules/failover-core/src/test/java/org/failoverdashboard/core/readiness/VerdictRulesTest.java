@@ -65,7 +65,9 @@ class VerdictRulesTest {
   private static Stream<Arguments> checksDuringAnOutage() {
     return Stream.of(
         Arguments.of(healthy(), "beta"),
-        Arguments.of(healthy().refusesConnection("alpha", "08001").refusesConnection("beta", "08001"), "gamma"),
+        Arguments.of(
+            healthy().refusesConnection("alpha", "08001").refusesConnection("beta", "08001"),
+            "gamma"),
         Arguments.of(
             healthy()
                 .refusesConnection("alpha", "08001")
