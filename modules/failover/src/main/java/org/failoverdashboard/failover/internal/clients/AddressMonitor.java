@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.failover.api.ClientPaths.AddressStatus;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -181,15 +182,17 @@ final class AddressMonitor {
 
   /**
    * Load balancers follow a promoted node before its publication, which may have to wait for the
-   * control database.
+   * control database. Only the observations know the primary of an emergency failover.
    */
   private Optional<Node> writablePrimary() {
     return context
         .monitoring()
         .cluster(probe.cluster())
         .map(ClusterObserved::observations)
-        .flatMap(it -> Optional.ofNullable(it.successor()).flatMap(it.cluster()::node))
-        .or(() -> context.primary(probe.cluster()))
+        .flatMap(it ->
+            Optional.ofNullable(it.successor())
+                .flatMap(it.cluster()::node)
+                .or(() -> it.primary().map(NodeObservations::node)))
         .filter(node -> context.acceptsWrites(probe.cluster(), node));
   }
 
