@@ -53,6 +53,7 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
     assertThat(dialog.locator(".job-plan")).containsText("Save the diverged WAL");
     dialog.getByLabel("Method").selectOption("rebuild");
     submit("from a base backup", "REBUILD");
+    page.getByText("Show the checks").click();
     assertThat(page.locator(".coverage [data-key=wal]")).containsText("can be absent");
 
     assertThat(standby.streamsFrom(primary)).isTrue();
