@@ -27,8 +27,9 @@ public record OperationReader(AuditedDatabase database) {
       select operation.id, cluster.name as cluster, operation.kind, lifts, operation.reason,
              ordered_kind, ordered_by, ordered_at, expires_at,
              coalesce(aim.name, successor.name) as target, heir.name as new_primary,
-             coalesce(failover.ended_at, operation.ended_at,
-                      case when lost then %1$s end) as ended_at,
+             case when failover.id is not null then failover.ended_at
+                  when lost then %1$s
+                  else operation.ended_at end as ended_at,
              coalesce(operation.rule, failover.rule) as rule,
              case when failover.state = 'ABANDONED' then failover.reason
                   when lost then 'it was handed to Patroni or CloudNativePG, and the instance that waited for the'
