@@ -40,6 +40,10 @@ enum ServerListColumn {
   }
 
   static Optional<ServerListColumn> fromHeader(String header) {
+    // A spreadsheet can pad its header row with any number of empty cells.
+    if (header.isEmpty()) {
+      return Optional.empty();
+    }
     String token = "," + normalize(header) + ",";
     return Stream.of(values()).filter(column -> column.aliases.contains(token)).findFirst();
   }
