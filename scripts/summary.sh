@@ -15,12 +15,13 @@ summary() {
       at = match($0, " " name "=\"[^\"]*\"")
       return at ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4) : 0
     }
-    # The first lines of the failure message, indented and truncated.
+    # The first and last lines of the failure message, indented and truncated. A command prints its error last.
     function message(   text, lines, count, i, line) {
       text = attribute("message"); if (!text) text = attribute("type")
       gsub(/&quot;/, "\"", text); gsub(/&apos;/, "\047", text); gsub(/&lt;/, "<", text); gsub(/&gt;/, ">", text)
       count = split(text, lines, /&#10;/); text = ""
-      for (i = 1; i <= count && i <= 30; i++) {
+      for (i = 1; i <= count; i++) {
+        if (i == 21 && count > 41) { text = text "\n    ..."; i = count - 19 }
         line = lines[i]; gsub(/&amp;/, "\\&", line)
         text = text "\n    " substr(line, 1, 240)
       }

@@ -133,6 +133,18 @@ class CheckoutTest {
   /** The first failure may be no more than what the test before it left behind. */
   @Test
   void summaryListsBothFailuresOfRetriedTest() throws Exception {
+    assertThat(summaryOfFailure("not in time"))
+        .endsWith("    refused\n  and when run again:\n    not in time\n");
+  }
+
+  @Test
+  void summaryKeepsTheStartAndEndOfALongMessage() throws Exception {
+    assertThat(summaryOfFailure("command&#10;" + "progress&#10;".repeat(100) + "cause"))
+        .contains("    command\n", "    ...\n")
+        .endsWith("    cause\n");
+  }
+
+  private String summaryOfFailure(String rerunMessage) throws Exception {
     Path startMarker =
         Files.setLastModifiedTime(checkout.resolve("pom.xml"), FileTime.fromMillis(0));
     Files.writeString(
@@ -142,10 +154,11 @@ class CheckoutTest {
         <testsuite name="SomeIT" time="1" tests="1" errors="1" skipped="0" failures="0">
           <testcase name="it" classname="SomeIT">
             <error message="refused" type="Error"/>
-            <rerunFailure message="not in time" type="AssertionError"/>
+            <rerunFailure message="%s" type="AssertionError"/>
           </testcase>
         </testsuite>
-        """);
+        """
+            .formatted(rerunMessage));
     String script = "REPO=$PWD; . " + SCRIPTS.resolve("summary.sh") + "; summary \"$0\"";
 
     Process summary =
@@ -153,8 +166,7 @@ class CheckoutTest {
             .directory(checkout.toFile())
             .start();
 
-    assertThat(new String(summary.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-        .endsWith("    refused\n  and when run again:\n    not in time\n");
+    return new String(summary.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   @Test
