@@ -31,8 +31,8 @@ public final class ApiClient {
   private static final int HEALTH_TIMEOUT_MS = 10_000;
   private static final int READ_TIMEOUT_MS = 30_000;
 
-  /** An import may check a thousand nodes. */
-  private static final int WRITE_TIMEOUT_MS = 180_000;
+  /** An import may check a thousand nodes, and a host check may have to wait for another. */
+  private static final int WORK_TIMEOUT_MS = 180_000;
 
   private final String baseUrl;
   private final Supplier<String> authorization;
@@ -83,10 +83,20 @@ public final class ApiClient {
     return reply.status() == 404 ? Optional.empty() : Optional.of(parseJson(requireSuccess(reply)));
   }
 
+  /** Checks a cluster and its hosts now, and returns its readiness. */
+  public JsonNode checkReadiness(String cluster) {
+    String path = path("clusters", cluster, "readiness") + "?now=true";
+    return parseJson(requireSuccess(sendGet(path, JSON_MEDIA_TYPE, WORK_TIMEOUT_MS)));
+  }
+
   private Reply sendGet(String path, String mediaType) {
+    return sendGet(path, mediaType, READ_TIMEOUT_MS);
+  }
+
+  private Reply sendGet(String path, String mediaType, int timeoutMs) {
     return send(
         API_PREFIX + path,
-        READ_TIMEOUT_MS,
+        timeoutMs,
         connection -> {
           connection.setRequestProperty("Authorization", authorization.get());
           connection.setRequestProperty("Accept", mediaType);
@@ -141,7 +151,7 @@ public final class ApiClient {
     Reply reply =
         send(
             API_PREFIX + path,
-            WRITE_TIMEOUT_MS,
+            WORK_TIMEOUT_MS,
             connection -> {
               connection.setRequestProperty("Authorization", authorization.get());
               connection.setRequestProperty("Content-Type", mediaType);

@@ -84,6 +84,12 @@ public final class DashboardClient {
     return exchange(jsonRequest(method, path, json));
   }
 
+  /** Checks a cluster and its hosts now, which can take longer than other requests. */
+  public Answer checkReadiness(String cluster) {
+    String path = "/api/v1/clusters/" + cluster + "/readiness?now=true";
+    return exchange(jsonRequest("GET", path, "").timeout(DOCUMENT_TIMEOUT));
+  }
+
   /** Puts a JSON document in the place of the version that was seen. */
   public Answer replace(String path, String version, String json) {
     return sendIfMatch("PUT", path, version, json);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows the quickstart on Debian hosts with real sshd, then breaks, repairs and releases the
  * result. Each stage builds on the last.
  */
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("setup")
 @Tag("fault")
 final class SetupIT {

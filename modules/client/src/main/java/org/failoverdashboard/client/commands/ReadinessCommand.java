@@ -32,11 +32,13 @@ final class ReadinessCommand extends ViewCommand {
 
   @Override
   JsonNode fetch(ApiClient api) {
+    if (cluster == null) {
+      return api.get("/readiness");
+    }
     // Fresh checks connect to every node, which is too costly for each refresh.
-    return api.get(
-        cluster == null
-            ? "/readiness"
-            : ApiClient.path("clusters", cluster, "readiness") + "?now=" + !watch);
+    return watch
+        ? api.get(ApiClient.path("clusters", cluster, "readiness"))
+        : api.checkReadiness(cluster);
   }
 
   private List<JsonNode> selectedClusters(JsonNode view) {

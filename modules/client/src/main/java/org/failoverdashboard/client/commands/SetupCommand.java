@@ -211,15 +211,14 @@ final class SetupCommand extends ClientCommand {
   /** Repeats the checks for a while, because the last changes take a moment to reach every node. */
   private static JsonNode verifyReadiness(ClientSession session, String cluster) {
     session.printMessage("==> Check the hosts and the cluster");
-    String readinessPath = ApiClient.path("clusters", cluster, "readiness");
-    session.await(SETTLE_TIME, () -> passesFreshChecks(session, readinessPath));
-    return session.api().get(readinessPath);
+    session.await(SETTLE_TIME, () -> passesFreshChecks(session, cluster));
+    return session.api().get(ApiClient.path("clusters", cluster, "readiness"));
   }
 
   /** Fresh checks of busy hosts can time out, which must not cancel the remaining steps. */
-  private static boolean passesFreshChecks(ClientSession session, String readinessPath) {
+  private static boolean passesFreshChecks(ClientSession session, String cluster) {
     try {
-      return isProtected(session.api().get(readinessPath + "?now=true"));
+      return isProtected(session.api().checkReadiness(cluster));
     } catch (ApiException e) {
       if (!e.isTransient()) {
         throw e;

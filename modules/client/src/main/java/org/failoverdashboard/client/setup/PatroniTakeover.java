@@ -97,7 +97,7 @@ final class PatroniTakeover {
       return List.of(
           "Not verified, because the checks need a login. Start with --patroni monitor, and repeat the dry run.");
     }
-    session.api().get(path("readiness") + "?now=true");
+    session.api().checkReadiness(cluster.name());
     JsonNode findings = preview().path("findings");
     List<String> lines =
         findings

@@ -269,7 +269,7 @@ final class ClusterAdder {
     long deadlineNanos = commandContext.time().nanoTime() + READINESS_TIMEOUT.toNanos();
     String before = requireNonNullElse(get(readinessPath).path("asked_at").textValue(), "never");
     while (true) {
-      JsonNode now = get(readinessPath + "?now=true");
+      JsonNode now = requireSuccess(dashboard.checkReadiness(cluster));
       boolean timedOut = commandContext.time().nanoTime() > deadlineNanos;
       if (timedOut
           || (!now.path("ready").isNull() && !now.path("asked_at").asText().equals(before))) {

@@ -1,8 +1,6 @@
 package org.failoverdashboard.failover.internal.hosts;
 
 import jakarta.inject.Inject;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,9 +44,8 @@ public final class HostMonitor {
   private static final Duration CHECK_INTERVAL = Duration.ofMinutes(2);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(40);
   private static final Duration MAX_AGE = Duration.ofMinutes(15);
-  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(12);
+  private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
   private static final int CONCURRENCY = 4;
-  private static final int MAX_OUTPUT_BYTES = 200_000;
 
   /**
    * The conditions under which a result holds.
@@ -158,15 +155,11 @@ public final class HostMonitor {
             node,
             topology.nodes().stream().filter(peer -> !peer.equals(node)).toList(),
             topology.started().keySet());
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    HostCheckOutput output = new HostCheckOutput(time);
     CommandRunner.Result result =
         script.run(
-            node,
-            report.scriptArguments(cluster),
-            CHECK_TIMEOUT,
-            () -> output.size() < MAX_OUTPUT_BYTES,
-            output::writeBytes);
-    return report.parseChecks(result, output.toString(StandardCharsets.UTF_8));
+            node, report.scriptArguments(cluster), CHECK_TIMEOUT, output::expectsMore, output::add);
+    return report.parseChecks(output.withStallAsTimeout(result), output.text());
   }
 
   /** No check starts during an outage, when it could take a WAL sender that a standby needs. */
