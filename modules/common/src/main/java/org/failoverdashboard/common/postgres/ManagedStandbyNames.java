@@ -37,26 +37,45 @@ public final class ManagedStandbyNames {
 
   private ManagedStandbyNames() {}
 
-  /** Returns the value for these standbys. Without any, it blocks all commits. */
-  public static String of(Collection<String> standbys) {
-    return QuorumStandbyNames.of(
-        Stream.concat(standbys.stream().distinct().sorted(), Stream.of(MARKER)).toList());
+  /**
+   * Returns the value for these standbys, or for the names of a {@link GatedList}. Without any
+   * name, it blocks all commits.
+   */
+  public static String of(Collection<String> names) {
+    Stream<String> standbys =
+        names.stream().filter(it -> !GatedList.isGate(it)).distinct().sorted();
+    return GatedList.of(names)
+        .map(GatedList::setting)
+        .orElseGet(
+            () -> QuorumStandbyNames.of(Stream.concat(standbys, Stream.of(MARKER)).toList()));
   }
 
   public static boolean isManaged(String setting) {
-    return SETTING_PATTERN.matcher(setting).matches();
+    return SETTING_PATTERN.matcher(setting).matches() || GatedList.parse(setting).isPresent();
   }
 
-  /** Returns the standbys in a managed value; none for any other value. */
+  /** Returns the standbys in a managed value, without its gate; none for any other value. */
   public static List<String> standbys(String setting) {
     return isManaged(setting)
-        ? NAME_PATTERN
-            .matcher(setting)
-            .results()
-            .map(it -> it.group(1))
-            .filter(it -> !it.equals(MARKER))
-            .toList()
+        ? quotedNames(setting).stream().filter(it -> !GatedList.isGate(it)).toList()
         : List.of();
+  }
+
+  /**
+   * Returns the standbys of which one must stream, or commits stop; none for an unmanaged value. A
+   * gate confirms nothing without a distant standby.
+   */
+  public static List<String> requiredStandbys(String setting) {
+    return GatedList.parse(setting).map(GatedList::distant).orElseGet(() -> standbys(setting));
+  }
+
+  static List<String> quotedNames(String setting) {
+    return NAME_PATTERN
+        .matcher(setting)
+        .results()
+        .map(it -> it.group(1))
+        .filter(it -> !it.equals(MARKER))
+        .toList();
   }
 
   /** Whether the value is that of a fenced or quiesced primary. */

@@ -26,6 +26,14 @@ public sealed interface DataLoss {
   }
 
   /**
+   * The lease gate kept the acknowledged WAL within a limit of the candidate's position. Its lease
+   * ends before the promotion, so the former primary acknowledges no later commit.
+   *
+   * @param knownBytes as in {@link AtRisk}, up to the limit
+   */
+  record Bounded(long knownBytes, long limitBytes) implements DataLoss {}
+
+  /**
    * Data loss cannot be ruled out.
    *
    * @param knownBytes the WAL that the candidate is known to lack; the primary may have written
@@ -39,6 +47,9 @@ public sealed interface DataLoss {
     if (loss == null) {
       return "unknown";
     }
+    if (loss instanceof Bounded bounded) {
+      return "at most " + bounded.limitBytes();
+    }
     return loss.isAtRisk()
         ? "at risk"
         : "excluded except for " + loss.exempt().stream().sorted().toList();
@@ -49,6 +60,7 @@ public sealed interface DataLoss {
     return switch (this) {
       case None _ -> 0;
       case Unwaited unwaited -> unwaited.knownBytes();
+      case Bounded bounded -> bounded.knownBytes();
       case AtRisk risk -> risk.knownBytes();
     };
   }
@@ -60,7 +72,7 @@ public sealed interface DataLoss {
 
   /** Whether commits may be lost that did not opt out of synchronous commit. */
   default boolean isAtRisk() {
-    return this instanceof AtRisk;
+    return this instanceof AtRisk || this instanceof Bounded;
   }
 
   /** Whether data loss is ruled out, except for sessions that opted out undetected. */
@@ -75,7 +87,7 @@ public sealed interface DataLoss {
    */
   default Optional<String> splitBrainRisk() {
     return switch (this) {
-      case None _ -> Optional.empty();
+      case None _, Bounded _ -> Optional.empty();
       case Unwaited(long _, List<String> exemptions) ->
           Optional.of(
                   ServerSettingsSql.asynchronousOwners(exemptions).stream()
@@ -85,6 +97,16 @@ public sealed interface DataLoss {
               .map(owners -> "synchronous commit is disabled for " + owners);
       case AtRisk risk -> Optional.of(risk.why());
     };
+  }
+
+  /**
+   * Whether a failover first waits for {@code data_loss_delay_ms}, because a primary that restarts
+   * loses nothing. The gate exists to replace an isolated primary promptly.
+   *
+   * @param unresponsive whether the primary is silent, instead of known to have stopped
+   */
+  default boolean delaysFailover(boolean unresponsive) {
+    return !isExcluded() && !(unresponsive && this instanceof Bounded);
   }
 
   /** Describes the estimate for users. */
@@ -97,6 +119,10 @@ public sealed interface DataLoss {
           "no acknowledged commit is lost, except where synchronous commit is reduced"
               + " or disabled: "
               + String.join(", ", exemptions);
+      case Bounded bounded ->
+          "at most "
+              + UnitFormat.bytes(bounded.limitBytes())
+              + " of acknowledged WAL is lost, unless a session skipped or canceled its wait";
       case AtRisk risk when risk.knownBytes() == 0 ->
           "an unknown amount of data is at risk: " + risk.why();
       case AtRisk risk ->

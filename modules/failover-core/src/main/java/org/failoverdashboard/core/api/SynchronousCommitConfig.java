@@ -2,6 +2,8 @@ package org.failoverdashboard.core.api;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -47,6 +49,11 @@ public record SynchronousCommitConfig(
   /** Returns the exemptions whose commits are acknowledged even when no standby responds. */
   public List<String> asynchronousExemptions() {
     return ServerSettingsSql.asynchronousOwners(exempt);
+  }
+
+  /** Returns the standby list if it includes the lease gate. */
+  public Optional<GatedList> gatedList() {
+    return GatedList.parse(standbyNames);
   }
 
   /** Returns the node's {@code application_name}, or its inventory name if that is unknown. */

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.text.UnitFormat;
@@ -42,6 +43,8 @@ public final class DataLossEstimator {
    * (PostgreSQL manual, 19.5.1).
    */
   private static final Set<String> DURABLE_COMMIT_LEVELS = Set.of("on", "remote_apply");
+
+  private static final String BEHIND_REASON = "a standby that cannot be promoted has more WAL";
 
   private DataLossEstimator() {}
 
@@ -89,6 +92,11 @@ public final class DataLossEstimator {
           "commits that exist only on another timeline are discarded");
     }
     if (finalPositions.size() + requiredCount <= possibleCount) {
+      Optional<DataLoss> bounded =
+          boundedLoss(preFailoverTopology, synchronous, finalPositions, candidate, highestLsn);
+      if (bounded.isPresent()) {
+        return bounded.get();
+      }
       String reason =
           "too few WAL positions are known (synchronous standbys: %d, positions known: %d, confirmations per commit: %d)%s"
               .formatted(
@@ -99,16 +107,46 @@ public final class DataLossEstimator {
       return atRiskLoss(preFailoverTopology, candidate, highestLsn, reason);
     }
     if (candidate.position().compareTo(highestPosition(finalPositions)) < 0) {
-      return atRiskLoss(
-          preFailoverTopology,
-          candidate,
-          highestLsn,
-          "a standby that cannot be promoted has more WAL");
+      return atRiskLoss(preFailoverTopology, candidate, highestLsn, BEHIND_REASON);
     }
     List<String> exemptions = preFailoverTopology.waited().exempt();
     return new DataLoss.Unwaited(
         exemptions.isEmpty() ? 0 : missingBytes(preFailoverTopology, candidate, highestLsn),
         exemptions);
+  }
+
+  /**
+   * Applies the lease gate's limit, which counts from the most advanced distant standby. Each
+   * distant standby can renew the lease, so all of their positions must be final.
+   */
+  private static Optional<DataLoss> boundedLoss(
+      PreFailoverTopology topology,
+      SynchronousStandbys synchronous,
+      List<StandbyPosition> finalPositions,
+      PromotionCandidate candidate,
+      Lsn highestLsn) {
+    GatedList list = topology.waited().gatedList().orElse(null);
+    if (list == null) {
+      return Optional.empty();
+    }
+    List<StandbyPosition> distant =
+        finalPositions.stream().filter(it -> synchronous.isDistant(list, it.node())).toList();
+    if (distant.size() < list.distant().stream().mapToInt(synchronous::receiverCount).sum()) {
+      return Optional.empty();
+    }
+    List<String> exemptions = topology.waited().exempt();
+    if (!exemptions.isEmpty()) {
+      String reason =
+          "the loss limit does not cover "
+              + String.join(", ", exemptions)
+              + ", where synchronous commit is reduced or disabled";
+      return Optional.of(atRiskLoss(topology, candidate, highestLsn, reason));
+    }
+    if (candidate.position().compareTo(highestPosition(distant)) < 0) {
+      return Optional.of(atRiskLoss(topology, candidate, highestLsn, BEHIND_REASON));
+    }
+    long knownBytes = Math.min(missingBytes(topology, candidate, highestLsn), list.limitBytes());
+    return Optional.of(new DataLoss.Bounded(knownBytes, list.limitBytes()));
   }
 
   /**
@@ -204,8 +242,9 @@ public final class DataLossEstimator {
     return switch (loss) {
       case DataLoss.None _ -> true;
       case DataLoss.Unwaited _ when subscriptions(loss).isEmpty() -> true;
+      case DataLoss.Bounded bounded -> bounded.limitBytes() <= policy.maxLossBytes();
       case DataLoss.Unwaited _, DataLoss.AtRisk _ ->
-          policy.maxLossBytes() > 0 && loss.bytes() <= policy.maxLossBytes();
+          policy.estimatedLossLimit() > 0 && loss.bytes() <= policy.estimatedLossLimit();
     };
   }
 
@@ -252,7 +291,12 @@ public final class DataLossEstimator {
 
   /** Describes the loss and the policy's limit. */
   public static String whyNotAllowed(DataLoss loss, Policy policy) {
-    String limit = "; the policy's data loss limit is " + UnitFormat.bytes(policy.maxLossBytes());
+    String limit =
+        "; the policy's data loss limit is "
+            + UnitFormat.bytes(policy.maxLossBytes())
+            + (policy.enforcesLossLimit() && !(loss instanceof DataLoss.Bounded)
+                ? ", and this loss may exceed it"
+                : "");
     if (subscriptions(loss).isEmpty()) {
       return loss.describe() + limit;
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.CaughtUpStandbys;
@@ -58,11 +59,13 @@ public record DecisionFacts(
     return of(snapshot, FailoverGuard.vetoes(snapshot));
   }
 
-  /** Returns whether the best candidate may lack data and the policy would promote it anyway. */
+  /** Whether the policy would promote a candidate that may lack data, after its delay. */
   static boolean acceptsPossibleLoss(DecisionSnapshot snapshot) {
     DecisionFacts facts = of(snapshot, new FailoverGuard.Vetoes(List.of(), List.of()));
     DataLoss loss = facts.loss();
-    return loss != null && !loss.isExcluded() && facts.lossRefusal().isEmpty();
+    return loss != null
+        && loss.delaysFailover(mayLive(snapshot.observations(), snapshot.diagnosis()))
+        && facts.lossRefusal().isEmpty();
   }
 
   /**
@@ -166,17 +169,24 @@ public record DecisionFacts(
             ManagedQuorumRules.guaranteedConfig(cluster, state, commitConfig(snapshot, state)));
   }
 
-  /** Whether as many synchronous standbys hold the WAL up to there as must confirm a commit. */
+  /**
+   * Whether as many synchronous standbys hold the WAL up to there as must confirm a commit. With a
+   * gate, one distant standby is enough, because a failover reads all of them.
+   */
   private static boolean quorumHasReached(
       DecisionSnapshot snapshot, PreFailoverTopology topology, Lsn position) {
     SynchronousStandbys synchronous = SynchronousStandbys.of(topology);
+    GatedList gated = topology.waited().gatedList().orElse(null);
     return standbyPositions(snapshot).stream()
-            .filter(it -> synchronous.isSynchronous(it.node()))
+            .filter(it ->
+                gated == null
+                    ? synchronous.isSynchronous(it.node())
+                    : synchronous.isDistant(gated, it.node()))
             .filter(it -> it.timeline() == topology.timeline())
             .filter(it -> it.history().counts() && !it.hasDiverged())
             .filter(it -> it.position().compareTo(position) >= 0)
             .count()
-        >= Math.max(1, synchronous.needed());
+        >= (gated == null ? Math.max(1, synchronous.needed()) : 1);
   }
 
   private static PreFailoverTopology topology(

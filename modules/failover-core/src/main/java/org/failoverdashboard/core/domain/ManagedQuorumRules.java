@@ -1,9 +1,11 @@
 package org.failoverdashboard.core.domain;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.SynchronousCommitConfig;
@@ -13,6 +15,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.failoverdashboard.regions.api.postgres.SynchronousListRule;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rules of managed synchronous replication, as pure functions.
@@ -56,7 +59,14 @@ public final class ManagedQuorumRules {
               .map(Node::name)
               .filter(it -> laggingNames.contains(it) && eligibleNames.contains(it))
               .toList();
-      return ManagedStandbyNames.of(concat(preferredNames(standbysMeetingGoal), retainedNames));
+      List<String> names = concat(preferredNames(standbysMeetingGoal), retainedNames);
+      return needsGate(cluster, primary, standbysMeetingGoal.getFirst())
+          ? new GatedList(
+                  localStandby(primary, current, usableNodes),
+                  names,
+                  cluster.policy().maxLossBytes())
+              .setting()
+          : ManagedStandbyNames.of(names);
     }
     if (cluster.policy().continuesWithoutStandby()) {
       return usableNodes.isEmpty() ? "" : ManagedStandbyNames.of(preferredNames(usableNodes));
@@ -65,8 +75,35 @@ public final class ManagedQuorumRules {
     if (current.isBlank()) {
       return current;
     }
+    // A change of a gated list suspends its guarantee until a distant standby has confirmed it.
+    if (cluster.policy().enforcesLossLimit()
+        && GatedList.parse(current)
+            .filter(it -> eligibleNames.containsAll(it.distant()))
+            .filter(it -> it.local() == null || cluster.node(it.local()).isPresent())
+            .isPresent()) {
+      return current;
+    }
     List<String> keptNames = parseNames(current).stream().filter(eligibleNames::contains).toList();
     return ManagedStandbyNames.of(keptNames.isEmpty() ? eligibleNames : keptNames);
+  }
+
+  private static boolean needsGate(Cluster cluster, Node primary, Node eligibleStandby) {
+    return cluster.policy().enforcesLossLimit()
+        && cluster.policy().maxLossBytes() > 0
+        && !eligibleStandby.failureDomain().equals(primary.failureDomain());
+  }
+
+  /** Keeps the listed one while it is usable. One in maintenance would only add a dependency. */
+  private static @Nullable String localStandby(
+      Node primary, String current, List<Node> usableNodes) {
+    List<String> listedNames = ManagedStandbyNames.standbys(current);
+    return usableNodes.stream()
+        .filter(it -> it.failureDomain().equals(primary.failureDomain()) && !it.maintenance())
+        .map(Node::name)
+        .min(
+            Comparator.comparing((String name) -> !listedNames.contains(name))
+                .thenComparing(Comparator.naturalOrder()))
+        .orElse(null);
   }
 
   /**
@@ -80,11 +117,12 @@ public final class ManagedQuorumRules {
             .filter(it -> it.state().equals("streaming"))
             .map(ServerState.Sender::name)
             .toList();
-    List<String> standbys = parseNames(target);
+    List<String> standbys = ManagedStandbyNames.requiredStandbys(target);
     boolean harmful =
         !target.isBlank()
             && (standbys.isEmpty()
-                || SynchronousListRule.stopsCommits(parseNames(current), standbys, streaming));
+                || SynchronousListRule.stopsCommits(
+                    ManagedStandbyNames.requiredStandbys(current), standbys, streaming));
     return harmful ? current : target;
   }
 
@@ -109,7 +147,11 @@ public final class ManagedQuorumRules {
         .isPresent();
   }
 
-  /** Returns the record to store before the primary is changed to the target. */
+  /**
+   * Returns the record to store before the primary is changed to the target. While a list gains or
+   * loses a gate, each WAL sender may apply either list to the other's members, so nothing is
+   * guaranteed.
+   */
   public static SynchronousQuorum beforeChange(
       Cluster cluster, ServerState primary, String target) {
     String currentSetting = primary.synchronousStandbyNames();
@@ -118,7 +160,8 @@ public final class ManagedQuorumRules {
         !quorumStandbys.isEmpty()
             && !currentSetting.isBlank()
             && !target.isBlank()
-            && quorumStandbys.containsAll(parseNames(currentSetting));
+            && quorumStandbys.containsAll(parseNames(currentSetting))
+            && !hasGate(concat(quorumStandbys, parseNames(target)));
     return nextQuorum(
         cluster,
         primary,
@@ -156,17 +199,23 @@ public final class ManagedQuorumRules {
   }
 
   /**
-   * Returns the record that completes a change, once a listed standby has all earlier commits.
+   * Returns the record that completes a change, once the new list has confirmed all earlier
+   * commits.
    *
    * @param changedAt a position after every commit that an earlier setting acknowledged
    */
   public static Optional<SynchronousQuorum> afterChange(
       Cluster cluster, ServerState primary, Lsn changedAt) {
     List<String> listedNames = parseNames(primary.synchronousStandbyNames());
-    boolean caughtUp =
+    long confirmations =
         primary.synchronousSenders().stream()
-            .anyMatch(
-                it -> listedNames.contains(it.name()) && it.flushed().compareTo(changedAt) >= 0);
+            .filter(it -> listedNames.contains(it.name()) && it.flushed().compareTo(changedAt) >= 0)
+            .map(ServerState.Sender::name)
+            .distinct()
+            .count();
+    boolean caughtUp =
+        confirmations
+            >= Math.max(1, SynchronousSetting.of(primary.synchronousStandbyNames()).needed());
     // The probes must also have seen the standbys catch up.
     return caughtUp && primary.waitsSince() == null
         ? Optional.of(nextQuorum(cluster, primary, listedNames, true))
@@ -186,16 +235,23 @@ public final class ManagedQuorumRules {
       return observedConfig;
     }
     List<String> quorumStandbys = quorumStandbys(cluster, primary);
-    boolean quorumKnown = listManaged && !quorumStandbys.isEmpty();
+    List<String> observedNames = parseNames(observedConfig.standbyNames());
+    List<String> allNames = concat(quorumStandbys, observedNames);
+    // Only lists without a gate can be combined.
+    boolean quorumKnown =
+        listManaged
+            && !quorumStandbys.isEmpty()
+            && (!hasGate(allNames) || quorumStandbys.equals(observedNames));
     return new SynchronousCommitConfig(
-        quorumKnown
-            ? ManagedStandbyNames.of(
-                concat(quorumStandbys, parseNames(observedConfig.standbyNames())))
-            : observedConfig.standbyNames(),
+        quorumKnown ? ManagedStandbyNames.of(allNames) : observedConfig.standbyNames(),
         quorumKnown ? observedConfig.level() : SynchronousCommitConfig.RECENTLY_CHANGED,
         observedConfig.receivers(),
         observedConfig.names(),
         observedConfig.exempt());
+  }
+
+  private static boolean hasGate(List<String> names) {
+    return names.stream().anyMatch(GatedList::isGate);
   }
 
   private static List<String> quorumStandbys(Cluster cluster, ServerState primary) {

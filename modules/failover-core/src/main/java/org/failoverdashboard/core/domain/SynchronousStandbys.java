@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.SynchronousCommitConfig;
@@ -21,7 +22,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * covers those that do.
  *
  * @param needed W: how many must flush a commit before it is acknowledged; 0 if none
- * @param possible N: how many receivers could have confirmed a commit
+ * @param possible N: how many receivers could have confirmed a commit, including a lease gate
  * @param members the listed names in lower case, without the former primary's own
  * @param unknown the members that match no known standby
  * @param anyReceiver whether every receiver counts, which makes N unknown
@@ -59,7 +60,9 @@ record SynchronousStandbys(
         ASYNCHRONOUS_LEVELS.contains(commitConfig.level()) ? 0 : setting.needed(),
         members.stream().mapToInt(name -> receiverCount(name, receiverNames, standbyNames)).sum(),
         Set.copyOf(members),
-        members.stream().filter(name -> !standbyNames.contains(name)).toList(),
+        members.stream()
+            .filter(name -> !standbyNames.contains(name) && !GatedList.isGate(name))
+            .toList(),
         setting.anyReceiver(),
         commitConfig);
   }
@@ -95,6 +98,16 @@ record SynchronousStandbys(
 
   boolean isSynchronous(Node node) {
     return anyReceiver || members.contains(lowercase(waited.nameOf(node)));
+  }
+
+  /** Counts the receivers that may have confirmed commits under that name. */
+  int receiverCount(String name) {
+    return receiverCount(
+        name, lowercaseAll(waited.receivers()), lowercaseAll(waited.names().values()));
+  }
+
+  boolean isDistant(GatedList list, Node node) {
+    return list.distant().contains(lowercase(waited.nameOf(node)));
   }
 
   /** Counts the followers that can confirm the given primary's commits. */

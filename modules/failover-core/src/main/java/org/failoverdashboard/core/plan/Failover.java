@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.plan;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -262,8 +263,10 @@ public final class Failover {
       formerPrimaryFencer.tryToFence();
     }
     detachAllStandbys();
-    CandidateSelector.Choice first =
-        approve(standbys.selectCandidate(provenDead && !topology().mayLive()), provenDead);
+    CandidateSelector.Choice selected =
+        standbys.selectCandidate(provenDead && !topology().mayLive());
+    long selectedNanos = time.nanoTime();
+    CandidateSelector.Choice first = approve(selected, provenDead);
     CandidateSelector.Choice choice = first;
     if (first instanceof CandidateSelector.Choice.Promote promote) {
       // The former primary is fenced first, because it could accept writes throughout a long
@@ -272,6 +275,12 @@ public final class Failover {
       reportFencing(promote.loss());
       choice =
           new ReplayWait(standbys, listener, time).await(() -> guardReplayWait(promote.loss()));
+    }
+    if (choice instanceof CandidateSelector.Choice.Promote promote) {
+      // A position that became final only during the replay wait may have renewed the lease.
+      boolean finalFromStart =
+          first instanceof CandidateSelector.Choice.Promote(Node _, DataLoss.Bounded _);
+      awaitGateLease(promote.loss(), finalFromStart ? selectedNanos : time.nanoTime());
     }
     return switch (choice.equals(first) ? choice : approve(choice, provenDead)) {
       case CandidateSelector.Choice.Promote promote -> finish(promote.node(), promote.loss());
@@ -283,6 +292,19 @@ public final class Failover {
                   + "; the promoted node is unavailable: restart it, or adopt another"
                   + " node as the primary");
     };
+  }
+
+  /**
+   * Waits until no lease gate can confirm a new commit of the former primary. Each attempt waits
+   * again, because it cannot know for how long the standbys have been detached.
+   *
+   * @param detachedNanos when no distant standby received WAL any more
+   */
+  private void awaitGateLease(DataLoss loss, long detachedNanos) throws InterruptedException {
+    Duration remaining = timeouts.gateLease().minusNanos(time.nanoTime() - detachedNanos);
+    if (loss.isAtRisk() && topology().waited().gatedList().isPresent() && remaining.isPositive()) {
+      time.sleep(remaining);
+    }
   }
 
   private void detachAllStandbys() throws FailoverLogException, InterruptedException {
@@ -337,6 +359,10 @@ public final class Failover {
       return;
     }
     List<String> exemptions = topology().waited().asynchronousExemptions();
+    if (loss instanceof DataLoss.Bounded) {
+      listener.fenced("its distant standbys are detached, so its lease ends before the promotion");
+      return;
+    }
     if (!loss.isAtRisk() && exemptions.isEmpty()) {
       listener.fenced("its synchronous standbys are detached, so no standby confirms its commits");
       return;

@@ -58,7 +58,9 @@ public record PromotionAssessment(Lsn requiredPosition, @Nullable DataLoss loss)
                                 && state.synchronousStandbyNames().isBlank()
                                 && node.current().isPresent())
                     .isPresent());
-    return outdated && loss != null && !loss.isAtRisk() ? withUnknownLoss() : this;
+    return outdated && loss != null && !(loss instanceof DataLoss.AtRisk)
+        ? withUnknownLoss()
+        : this;
   }
 
   /** Returns the loss, given where the node's WAL ended after its promotion. */

@@ -2,11 +2,13 @@ package org.failoverdashboard.core.supervise;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -74,7 +76,11 @@ final class StandbyListHysteresis {
   Standbys update(
       ClusterObservations observations, ServerState primary, Set<String> confirming, long nanos) {
     SynchronousSetting setting = SynchronousSetting.of(primary.synchronousStandbyNames());
-    boolean commitsBlocked = setting.needed() > 0 && confirming.stream().noneMatch(setting::counts);
+    boolean commitsBlocked =
+        setting.needed() > 0
+            && Collections.disjoint(
+                confirming,
+                ManagedStandbyNames.requiredStandbys(primary.synchronousStandbyNames()));
     long silenceNanos = observations.cluster().policy().silenceLimit().toNanos();
     Set<String> available = new HashSet<>(confirming);
     Set<String> lagging = new HashSet<>();

@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.domain.ManagedQuorumRules;
@@ -272,6 +274,15 @@ final class SynchronousStandbyManager {
   private static String describeSetting(Node primary, String setting) {
     if (setting.isBlank()) {
       return primary.name() + " acknowledges commits alone, because no standby is available";
+    }
+    GatedList gated = GatedList.parse(setting).orElse(null);
+    if (gated != null) {
+      return "commits on %s %sstay within %s of %s"
+          .formatted(
+              primary.name(),
+              gated.local() == null ? "" : "wait for " + gated.local() + ", and ",
+              UnitFormat.bytes(gated.limitBytes()),
+              String.join(" or ", gated.distant()));
     }
     List<String> names = SynchronousSetting.of(setting).names();
     return "commits on %s wait for %s".formatted(primary.name(), String.join(" or ", names));

@@ -14,7 +14,8 @@ abstract class DeadPrimary {
           Duration.ofSeconds(3),
           Duration.ofSeconds(20),
           Duration.ofSeconds(10),
-          Duration.ofMillis(400));
+          Duration.ofMillis(400),
+          StepTimeouts.DEFAULT.gateLease());
 
   final TestCluster cluster = TestCluster.deadPrimary();
   final FakeWorld world = new FakeWorld(cluster);

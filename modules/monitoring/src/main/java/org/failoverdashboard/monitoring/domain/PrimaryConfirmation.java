@@ -95,7 +95,7 @@ final class PrimaryConfirmation {
                     .isPresent())
             .filter(node -> observations.sends(writer, node) && setting.counts(node.receiverName()))
             .count();
-    return policy.maxLossBytes() == 0
+    return policy.estimatedLossLimit() == 0
         && policy.onSilenceWithoutQuorum() == FailureResponse.ALERT
         && setting.needed() > 0
         && streamingCount >= setting.needed();

@@ -130,10 +130,11 @@ public record Cluster(
                 .isPresent());
   }
 
-  /** Whether a promotion needs approval anywhere, or commits wait for another failure domain. */
+  /** Whether a promotion needs approval anywhere, or commits depend on another failure domain. */
   public boolean distinguishesSites() {
     return policy.otherDomains() == OtherDomains.MANUAL
         || policy.synchronousGoal() == SynchronousGoal.DOMAIN
+        || policy.enforcesLossLimit()
         || nodes.stream().anyMatch(node -> node.promotion().isManual());
   }
 

@@ -1,6 +1,7 @@
 package org.failoverdashboard.regions.api.inventory;
 
 import java.util.List;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * record, because an instance's last probe of the primary may predate a change.
  *
  * <p>Invariant: unless {@code standbys} is empty, every commit that the primary has acknowledged or
- * can acknowledge on this timeline is on at least one of them.
+ * can acknowledge on this timeline is on at least one of them. If they are the names of a {@link
+ * GatedList}, it is within that list's limit of a distant standby instead.
  *
  * @param revision increases with every change; a failover cannot start from an earlier one
  * @param primary the node that the record describes; null once its list is no longer managed

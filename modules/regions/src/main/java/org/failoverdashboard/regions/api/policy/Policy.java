@@ -112,6 +112,16 @@ public record Policy(
     return synchronousGoal != SynchronousGoal.NONE;
   }
 
+  /** Whether {@link #maxLossBytes} is enforced on commits, instead of estimated after a failure. */
+  public boolean enforcesLossLimit() {
+    return synchronousGoal == SynchronousGoal.BOUNDED;
+  }
+
+  /** Returns the loss that a failover may accept if only its lower bound is known. */
+  public long estimatedLossLimit() {
+    return enforcesLossLimit() ? 0 : maxLossBytes;
+  }
+
   /** Whether the synchronous goal is suspended while no standby meets it. */
   public boolean continuesWithoutStandby() {
     return managesSynchronousStandbys() && onNoStandby == NoStandbyAction.CONTINUE;

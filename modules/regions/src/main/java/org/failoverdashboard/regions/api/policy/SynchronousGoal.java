@@ -14,7 +14,13 @@ public enum SynchronousGoal {
   /** Only a standby in another region can confirm a commit, if the cluster has one. */
   REGION,
   /** Only a standby in another failure domain can confirm a commit, if the cluster has one. */
-  DOMAIN;
+  DOMAIN,
+  /**
+   * A commit is acknowledged while a standby in another failure domain lacks at most {@code
+   * max_loss_bytes}, which the lease gate enforces. Without such a standby, it is like {@link
+   * #NODE}.
+   */
+  BOUNDED;
 
   /** Parses the name used in documents. Returns null for an unknown name. */
   public static @Nullable SynchronousGoal of(@Nullable String text) {
@@ -25,14 +31,14 @@ public enum SynchronousGoal {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Whether commits wait for a standby in another region or failure domain. */
+  /** Whether commits depend on a standby in another region or failure domain. */
   public boolean isRemote() {
-    return this == REGION || this == DOMAIN;
+    return this != NONE && this != NODE;
   }
 
   /** Returns the name of the smallest unit whose loss the commits survive, for messages. */
   public String unit() {
-    return this == DOMAIN ? "failure domain" : word();
+    return this == DOMAIN || this == BOUNDED ? "failure domain" : word();
   }
 
   /** Returns the node, region or failure domain that a confirming standby must not share. */
@@ -40,7 +46,7 @@ public enum SynchronousGoal {
     return switch (this) {
       case NONE, NODE -> node.name();
       case REGION -> node.region();
-      case DOMAIN -> node.failureDomain();
+      case DOMAIN, BOUNDED -> node.failureDomain();
     };
   }
 
