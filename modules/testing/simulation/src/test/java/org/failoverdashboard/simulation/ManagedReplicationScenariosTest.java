@@ -11,7 +11,9 @@ import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
+import org.failoverdashboard.simulation.instance.DisabledSafeguard;
 import org.failoverdashboard.simulation.random.RandomSimulationRun;
+import org.failoverdashboard.simulation.random.RandomSimulationRun.Variant;
 import org.failoverdashboard.simulation.random.SimulationBatch;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.failoverdashboard.simulation.world.FinalState;
@@ -277,7 +279,11 @@ final class ManagedReplicationScenariosTest {
     int seedCount = 60;
     int maxFailures = 5;
     SimulationBatch batch =
-        SimulationBatch.run(1, seedCount, RandomSimulationRun::runManaged, maxFailures);
+        SimulationBatch.run(
+            1,
+            seedCount,
+            seed -> RandomSimulationRun.run(seed, Variant.MANAGED, DisabledSafeguard.NONE),
+            maxFailures);
     assertThat(batch.failed().stream().map(Throwable::getMessage).toList()).isEmpty();
     assertThat(batch.tally().runs()).isEqualTo(seedCount);
     assertThat(batch.tally().failovers()).isGreaterThanOrEqualTo(seedCount / 10);

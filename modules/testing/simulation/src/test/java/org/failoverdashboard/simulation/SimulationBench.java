@@ -6,8 +6,10 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
+import org.failoverdashboard.simulation.instance.DisabledSafeguard;
 import org.failoverdashboard.simulation.random.RandomSimulationRun;
 import org.failoverdashboard.simulation.random.RandomSimulationRun.FailedWorld;
+import org.failoverdashboard.simulation.random.RandomSimulationRun.Variant;
 import org.failoverdashboard.simulation.random.SimulationBatch;
 import org.failoverdashboard.simulation.world.SimulationStats;
 
@@ -25,12 +27,12 @@ final class SimulationBench {
   /** In the repository root; the working directory is the module. */
   private static final Path REPORT = Path.of("../../../target/bench/simulation.json");
 
-  private record Options(long from, int seedCount, OptionalLong seed, boolean managed) {
+  private record Options(long from, int seedCount, OptionalLong seed, Variant variant) {
     static Options parse(List<String> arguments) {
       long from = 1;
       int seedCount = DEFAULT_SEED_COUNT;
       OptionalLong seed = OptionalLong.empty();
-      boolean managed = false;
+      Variant variant = Variant.PLAIN;
       Iterator<String> remaining = arguments.iterator();
       while (remaining.hasNext()) {
         String option = remaining.next();
@@ -38,14 +40,15 @@ final class SimulationBench {
           case "--from" -> from = parseNumber(option, remaining, 0, MAX_SEED);
           case "--seeds" -> seedCount = (int) parseNumber(option, remaining, 1, Integer.MAX_VALUE);
           case "--seed" -> seed = OptionalLong.of(parseNumber(option, remaining, 0, MAX_SEED));
-          case "--managed" -> managed = true;
+          case "--managed" -> variant = Variant.MANAGED;
+          case "--bounded" -> variant = Variant.BOUNDED;
           default -> throw new IllegalArgumentException("Unknown option: " + option);
         }
       }
       if (seed.isPresent() && (arguments.contains("--seeds") || arguments.contains("--from"))) {
         throw new IllegalArgumentException("--seed cannot be combined with --seeds or --from");
       }
-      return new Options(from, seedCount, seed, managed);
+      return new Options(from, seedCount, seed, variant);
     }
 
     private static long parseNumber(String option, Iterator<String> remaining, long min, long max) {
@@ -80,19 +83,20 @@ final class SimulationBench {
       options = Options.parse(arguments);
     } catch (IllegalArgumentException invalid) {
       System.err.println(invalid.getMessage());
-      System.err.println("Usage: " + COMMAND + " [--seeds N] [--from N] [--seed N] [--managed]");
+      System.err.println(
+          "Usage: " + COMMAND + " [--seeds N] [--from N] [--seed N] [--managed | --bounded]");
       return 2;
     }
     boolean passed =
         options.seed().isPresent()
-            ? printTrace(options.seed().getAsLong(), options.managed())
+            ? printTrace(options.seed().getAsLong(), options.variant())
             : runRange(options);
     return passed ? 0 : 1;
   }
 
-  private static boolean printTrace(long seed, boolean managed) {
+  private static boolean printTrace(long seed, Variant variant) {
     try {
-      System.out.println(RandomSimulationRun.trace(seed, managed));
+      System.out.println(RandomSimulationRun.trace(seed, variant));
       System.out.println("All invariants held for seed " + seed + ".");
       return true;
     } catch (FailedWorld failure) {
@@ -107,7 +111,7 @@ final class SimulationBench {
     System.out.printf("Running %d seeds from %d.%n", seedCount, options.from());
     SimulationBatch batch =
         SimulationBatch.run(
-            options.from(), seedCount, seed -> runSeed(seed, options.managed()), Integer.MAX_VALUE);
+            options.from(), seedCount, seed -> runSeed(seed, options.variant()), Integer.MAX_VALUE);
     List<Long> failedSeeds = batch.failed().stream().map(FailedWorld::seed).sorted().toList();
     writeReport(options, failedSeeds, batch.tally());
     long passedCount = batch.tally().runs();
@@ -115,16 +119,16 @@ final class SimulationBench {
     if (!failedSeeds.isEmpty()) {
       System.out.printf(
           "Failed: %s%nTo reproduce: %s --seed %d%s%n",
-          failedSeeds, COMMAND, failedSeeds.getFirst(), options.managed() ? " --managed" : "");
+          failedSeeds, COMMAND, failedSeeds.getFirst(), options.variant().option());
     }
     // A run that ends with an Error is in neither the totals nor the failed seeds.
     return passedCount == seedCount;
   }
 
   /** Prints a violation at once, so that an interrupted batch still reports it. */
-  private static SimulationStats runSeed(long seed, boolean managed) {
+  private static SimulationStats runSeed(long seed, Variant variant) {
     try {
-      return managed ? RandomSimulationRun.runManaged(seed) : RandomSimulationRun.run(seed);
+      return RandomSimulationRun.run(seed, variant, DisabledSafeguard.NONE);
     } catch (FailedWorld failure) {
       printViolation(failure);
       throw failure;
@@ -145,7 +149,7 @@ final class SimulationBench {
         {
           "from": %d,
           "seeds": %d,
-          "managed": %b,
+          "variant": "%s",
           "failed_seeds": %s,
           "totals": %s
         }
@@ -153,7 +157,7 @@ final class SimulationBench {
             .formatted(
                 options.from(),
                 options.seedCount(),
-                options.managed(),
+                options.variant(),
                 failedSeeds,
                 totals.json().indent(2).strip()));
     System.out.println("Totals: " + report);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -58,6 +59,22 @@ final class Stage implements AutoCloseable {
   /** A stage on which a guard of the program is missing. */
   static Stage create(ClusterSpec spec, int instanceCount, DisabledSafeguard disabledSafeguard) {
     return create(List.of(spec), instanceCount, disabledSafeguard);
+  }
+
+  /**
+   * @param setUp runs before the warm-up
+   */
+  static Stage create(
+      ClusterSpec spec,
+      int instanceCount,
+      DisabledSafeguard disabledSafeguard,
+      Consumer<SimulationRun> setUp) {
+    SimulationRun run =
+        new SimulationRun(
+            new SimulationRunSpec(1, List.of(spec), instanceCount, NETWORK_DELAY, Duration.ZERO),
+            disabledSafeguard);
+    setUp.accept(run);
+    return new Stage(run, spec);
   }
 
   /** The first cluster is the one that is looked at. */

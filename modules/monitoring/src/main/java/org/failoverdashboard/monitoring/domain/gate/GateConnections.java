@@ -1,7 +1,6 @@
 package org.failoverdashboard.monitoring.domain.gate;
 
 import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.monitoring.api.gate.GateAssignment;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
@@ -9,6 +8,12 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /** The connections and threads of a {@link LeaseGate}. */
 public interface GateConnections {
+
+  /** Work that ends by itself. */
+  @FunctionalInterface
+  interface Task {
+    void run() throws InterruptedException;
+  }
 
   /** A physical replication stream whose WAL is discarded. */
   interface WalStream extends AutoCloseable {
@@ -37,7 +42,7 @@ public interface GateConnections {
   NodeMonitor.Session openSession(Node standby) throws NodeException, InterruptedException;
 
   /** Runs the task in another thread. */
-  void start(String name, PeriodicTask.Action task);
+  void start(String name, Task task);
 
   /** Reports why the gate has stopped confirming WAL. It tries again by itself. */
   void failed(NodeException failure);

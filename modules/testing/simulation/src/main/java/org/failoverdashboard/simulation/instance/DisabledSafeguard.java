@@ -6,6 +6,7 @@ import java.util.function.UnaryOperator;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.domain.MassFailureDetector;
+import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -57,7 +58,13 @@ public enum DisabledSafeguard {
   /** Every later timeline is assumed to contain all earlier WAL. */
   HISTORIES_INVENTED,
   /** A standby is assumed to replay the timeline that it has requested. */
-  TIMELINE_PROOF_SKIPPED;
+  TIMELINE_PROOF_SKIPPED,
+  /** A failover does not wait for the end of the gate's lease. */
+  GATE_LEASE_NOT_AWAITED,
+  /** Several gates can stream at once. */
+  GATE_MUTEX_SKIPPED,
+  /** A gate confirms any amount of WAL while its lease lasts. */
+  GATE_CEILING_IGNORED;
 
   private final Set<Kind> kindsTreatedAsDead;
   private final UnaryOperator<Cluster> clusterTransform;
@@ -107,6 +114,19 @@ public enum DisabledSafeguard {
   /** Returns the cluster's inventory entry as the instance reads it. */
   Cluster applyTo(Cluster cluster) {
     return clusterTransform.apply(cluster);
+  }
+
+  StepTimeouts stepTimeouts() {
+    StepTimeouts usual = StepTimeouts.DEFAULT;
+    return this == GATE_LEASE_NOT_AWAITED
+        ? new StepTimeouts(
+            usual.intent(),
+            usual.detach(),
+            usual.promote(),
+            usual.prove(),
+            usual.follow(),
+            Duration.ZERO)
+        : usual;
   }
 
   MassFailureDetector.Limits massFailureLimits() {

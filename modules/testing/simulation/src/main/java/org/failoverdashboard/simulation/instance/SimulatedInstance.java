@@ -17,7 +17,6 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
-import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.ObservedNodeState;
 import org.failoverdashboard.core.supervise.PreflightChecks;
@@ -35,6 +34,7 @@ import org.failoverdashboard.monitoring.domain.ExitEvidence;
 import org.failoverdashboard.monitoring.domain.KeepaliveRequester;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
+import org.failoverdashboard.monitoring.domain.gate.LeaseGate;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -43,6 +43,7 @@ import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.failoverdashboard.simulation.control.ControlTables;
 import org.failoverdashboard.simulation.control.SimulatedControlDatabase;
 import org.failoverdashboard.simulation.control.SimulatedDatabaseException;
+import org.failoverdashboard.simulation.kernel.Fiber;
 import org.failoverdashboard.simulation.kernel.Promise;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 
@@ -71,6 +72,7 @@ public final class SimulatedInstance {
   private final PendingWorkDispatcher workDispatcher;
   private final RejoinCoordinator rejoinCoordinator;
   private final Map<ClusterId, ClusterSupervisor> supervisors = new LinkedHashMap<>();
+  private final Map<ClusterId, Fiber> gates = new LinkedHashMap<>();
   private final Set<NodeId> monitoredNodes = new HashSet<>();
 
   /**
@@ -182,6 +184,7 @@ public final class SimulatedInstance {
 
   /** Watches and supervises a cluster of which it did not know. */
   private void startSupervising(Cluster cluster) {
+    reconcileGate(cluster);
     if (supervisors.containsKey(cluster.id())) {
       monitorNewNodes(cluster);
       return;
@@ -195,7 +198,7 @@ public final class SimulatedInstance {
             new FiberExecutor(process),
             emitter,
             process.time(),
-            StepTimeouts.DEFAULT);
+            environment.sabotage().stepTimeouts());
     ClusterSupervisor supervisor =
         new ClusterSupervisor(
             cluster.id(),
@@ -220,6 +223,23 @@ public final class SimulatedInstance {
               throw failure;
             }));
     monitorNewNodes(cluster);
+  }
+
+  private void reconcileGate(Cluster cluster) {
+    if (cluster.policy().enforcesLossLimit()) {
+      LeaseGate gate =
+          new LeaseGate(
+              () -> monitoringService.observations(cluster.id()),
+              primary ->
+                  primary
+                      .region()
+                      .equals(environment.places().getOrDefault(process.name(), primary.region())),
+              new SimulatedGateConnections(process, connections, environment),
+              process.time());
+      gates.computeIfAbsent(cluster.id(), _ -> process.start("gate-" + cluster.name(), gate::run));
+    } else {
+      Optional.ofNullable(gates.remove(cluster.id())).ifPresent(Fiber::interrupt);
+    }
   }
 
   private void monitorNewNodes(Cluster cluster) {

@@ -73,11 +73,20 @@ public final class PendingCommits {
 
   /** Acknowledges what enough standbys hold by now. */
   void releaseReplicated() {
+    releaseReplicated(server.settings().synchronous());
+  }
+
+  /**
+   * @param gateList the list whose gates count
+   */
+  void releaseReplicated(SynchronousNames gateList) {
     SynchronousNames names = server.settings().synchronous();
     int replicatedRows =
         names.count() == 0
             ? Integer.MAX_VALUE
-            : names.replicatedRows(server.senders().flushedByStandby());
+            : names.replicatedRows(
+                server.senders().flushedByStandby(),
+                server.senders().gates().flushedRows(gateList));
     List<Waiting> replicatedCommits =
         waiting.stream().filter(commit -> commit.index() < replicatedRows).toList();
     waiting.removeAll(replicatedCommits);

@@ -156,6 +156,11 @@ public final class SimulatedServer {
         .historyFile();
   }
 
+  /** Returns where the row with that index ends. */
+  public static Lsn endOfRow(int index) {
+    return Wal.lsn(index + 1);
+  }
+
   public Lsn position() {
     return wal.endLsn();
   }
@@ -548,7 +553,10 @@ public final class SimulatedServer {
     if (session != settingSessionCounter || settings.readOnly()) {
       throw new NodeException(FailureKind.RESET, "the session was terminated");
     }
+    SynchronousNames before = settings.synchronous();
     settings.synchronous(names);
+    // Each sender reloads by itself, so one can count the former list's gate towards the new list.
+    commits().releaseReplicated(before);
     commits().releaseReplicated();
     return position();
   }

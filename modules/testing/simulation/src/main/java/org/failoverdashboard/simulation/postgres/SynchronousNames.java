@@ -39,7 +39,7 @@ public record SynchronousNames(int count, boolean any, List<String> names) {
   /** As in {@code postgresql.conf}. */
   public String setting() {
     if (names.contains(ManagedStandbyNames.MARKER)) {
-      return "ANY 1 (\"" + String.join("\", \"", names) + "\")";
+      return "ANY " + count + " (\"" + String.join("\", \"", names) + "\")";
     }
     if (!names.isEmpty() && names.getFirst().startsWith("\"")) {
       return names.getFirst();
@@ -53,10 +53,14 @@ public record SynchronousNames(int count, boolean any, List<String> names) {
    * How many rows are held by as many standbys as a commit waits for.
    *
    * @param flushedByStandby of each standby that streams now: how many rows it holds
+   * @param gateRows the rows that each counting lease gate has confirmed
    */
-  int replicatedRows(Map<String, Integer> flushedByStandby) {
+  int replicatedRows(Map<String, Integer> flushedByStandby, List<Integer> gateRows) {
     List<Integer> listedPositions =
-        names.stream().map(flushedByStandby::get).filter(Objects::nonNull).toList();
+        Stream.concat(
+                names.stream().map(flushedByStandby::get).filter(Objects::nonNull),
+                gateRows.stream())
+            .toList();
     if (listedPositions.size() < count) {
       return 0;
     }
@@ -72,7 +76,7 @@ public record SynchronousNames(int count, boolean any, List<String> names) {
     return setting.isEmpty()
         ? NONE
         : any(
-            1,
+            setting.startsWith("ANY 2") ? 2 : 1,
             Pattern.compile("\"([^\"]+)\"")
                 .matcher(setting)
                 .results()

@@ -43,6 +43,11 @@ final class Wal {
     return new Lsn(START_LSN + size * ROW_BYTES);
   }
 
+  /** Returns the number of whole rows before the position. */
+  static int rows(Lsn position) {
+    return (int) ((position.bytes() - START_LSN) / ROW_BYTES);
+  }
+
   void append(WalRecord walRecord) {
     rows.add(walRecord);
   }

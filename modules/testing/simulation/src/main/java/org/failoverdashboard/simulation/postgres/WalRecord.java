@@ -14,6 +14,10 @@ public final class WalRecord {
     this.label = label;
   }
 
+  public int timelineId() {
+    return timeline.id();
+  }
+
   Timeline timeline() {
     return timeline;
   }

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
 import org.failoverdashboard.simulation.kernel.Scheduler;
@@ -23,6 +24,7 @@ public final class WalSenders {
   private final SimulatedServer server;
   private final Scheduler scheduler;
   private final HostNetwork network;
+  private final GateSenders gates;
   private final Set<ReplicationConnection> connections = new LinkedHashSet<>();
 
   /** Receivers that wait until this server reaches their start position, as in 15.20 and 18.6. */
@@ -32,6 +34,11 @@ public final class WalSenders {
     this.server = server;
     this.scheduler = scheduler;
     this.network = network;
+    this.gates = new GateSenders(server, scheduler, network);
+  }
+
+  public GateSenders gates() {
+    return gates;
   }
 
   /** A standby asks for a stream; it gets one only if it is a copy of what is here. */
@@ -76,6 +83,7 @@ public final class WalSenders {
   /** Sends what is new to everybody. */
   void sendNewWal() {
     List.copyOf(connections).forEach(this::sendNewWal);
+    gates.sendNewWal();
   }
 
   private void sendNewWal(ReplicationConnection connection) {
@@ -140,6 +148,7 @@ public final class WalSenders {
   }
 
   void tick() {
+    gates.tick();
     long cutoffNanos = scheduler.now() - SENDER_TIMEOUT.toNanos();
     connections.removeIf(connection -> connection.lastReplyNanos() < cutoffNanos);
     for (ReplicationConnection connection : List.copyOf(waitingConnections)) {
@@ -151,11 +160,13 @@ public final class WalSenders {
 
   /** The kernel closes the connections of a killed server. */
   void closeOnProcessExit() {
+    gates.closeAll();
     List.copyOf(connections).forEach(this::close);
     List.copyOf(waitingConnections).forEach(this::close);
   }
 
   void clearConnections() {
+    gates.clear();
     connections.clear();
     waitingConnections.clear();
   }
@@ -171,7 +182,10 @@ public final class WalSenders {
   /** As {@code pg_stat_replication} shows them. */
   public List<Sender> view() {
     SynchronousNames names = server.settings().synchronous();
-    return connections.stream().map(connection -> toSenderState(connection, names)).toList();
+    return Stream.concat(
+            connections.stream().map(connection -> toSenderState(connection, names)),
+            gates.view().stream())
+        .toList();
   }
 
   private static Sender toSenderState(ReplicationConnection connection, SynchronousNames names) {

@@ -21,20 +21,41 @@ import org.failoverdashboard.simulation.world.SimulationStats;
  * cleared, the clusters must reach a stable state.
  */
 public final class RandomSimulationRun {
+  /** The kinds of clusters that a seed can produce. */
+  public enum Variant {
+    /** Clusters with hand-written standby lists. */
+    PLAIN(""),
+    /** A managed list whose members change during the faults. */
+    MANAGED(" --managed"),
+    /** The same with the lease gate, isolated sites and changes of the limit. */
+    BOUNDED(" --bounded");
+
+    private final String option;
+
+    Variant(String option) {
+      this.option = option;
+    }
+
+    /** Returns the suffix of the command that runs this variant. */
+    public String option() {
+      return option;
+    }
+  }
+
   private static final Duration WARM_UP_DURATION = Duration.ofSeconds(4);
   private static final Duration FAULT_DURATION = Duration.ofSeconds(24);
   private static final Duration SETTLE_STEP = Duration.ofSeconds(2);
   private static final int MAX_SETTLE_STEPS = 75;
 
   private final long seed;
-  private final boolean managed;
+  private final Variant variant;
   private final DisabledSafeguard disabledSafeguard;
   private final SplittableRandom random;
   private final List<Runnable> recoveryActions = new ArrayList<>();
 
-  private RandomSimulationRun(long seed, boolean managed, DisabledSafeguard disabledSafeguard) {
+  private RandomSimulationRun(long seed, Variant variant, DisabledSafeguard disabledSafeguard) {
     this.seed = seed;
-    this.managed = managed;
+    this.variant = variant;
     this.disabledSafeguard = disabledSafeguard;
     this.random = new SplittableRandom(seed ^ 0x5eed);
   }
@@ -48,23 +69,22 @@ public final class RandomSimulationRun {
 
   /** Runs the world of that seed with a guard of Failover Dashboard missing. */
   public static SimulationStats run(long seed, DisabledSafeguard disabledSafeguard) {
-    return new RandomSimulationRun(seed, false, disabledSafeguard).run(SimulationRun::tally);
+    return run(seed, Variant.PLAIN, disabledSafeguard);
+  }
+
+  public static SimulationStats run(
+      long seed, Variant variant, DisabledSafeguard disabledSafeguard) {
+    return new RandomSimulationRun(seed, variant, disabledSafeguard).run(SimulationRun::tally);
   }
 
   /**
    * Runs one seed and returns its trace.
    *
-   * @param managed whether to run the variant of {@link #runManaged}
    * @throws FailedWorld if an invariant is violated; its message contains the trace
    */
-  public static String trace(long seed, boolean managed) {
-    return new RandomSimulationRun(seed, managed, DisabledSafeguard.NONE)
+  public static String trace(long seed, Variant variant) {
+    return new RandomSimulationRun(seed, variant, DisabledSafeguard.NONE)
         .run(simulationRun -> simulationRun.trace().toString());
-  }
-
-  /** Runs a cluster with managed synchronous replication whose members change during the faults. */
-  public static SimulationStats runManaged(long seed) {
-    return new RandomSimulationRun(seed, true, DisabledSafeguard.NONE).run(SimulationRun::tally);
   }
 
   private void planMembershipChanges(SimulationRun simulation, SimulationRunSpec spec) {
@@ -99,9 +119,17 @@ public final class RandomSimulationRun {
   private <T> T run(Function<SimulationRun, T> result) {
     SimulationRunSpec spec =
         RandomSpec.withApprovals(
-            managed ? RandomSpec.drawManaged(seed, random) : RandomSpec.draw(seed, random));
+            switch (variant) {
+              case PLAIN -> RandomSpec.draw(seed, random);
+              case MANAGED -> RandomSpec.drawManaged(seed, random);
+              case BOUNDED -> BoundedScenario.drawSpec(seed, random);
+            });
     try (SimulationRun simulationRun = new SimulationRun(spec, disabledSafeguard)) {
-      if (managed) {
+      if (variant == Variant.BOUNDED) {
+        BoundedScenario.plan(simulationRun, spec.clusters().getFirst(), random);
+      }
+      // Half of the bounded runs have fewer faults, so that their isolations meet a working gate.
+      if (variant == Variant.MANAGED || (variant == Variant.BOUNDED && random.nextBoolean())) {
         planMembershipChanges(simulationRun, spec);
       }
       simulate(simulationRun, spec);
@@ -120,7 +148,7 @@ public final class RandomSimulationRun {
     } catch (RuntimeException failure) {
       throw new FailedWorld(
           seed,
-          managed,
+          variant,
           spec + "\n" + simulationRun.trace() + "\n" + simulationRun.state(),
           failure);
     }
@@ -238,10 +266,10 @@ public final class RandomSimulationRun {
 
     private final long seed;
 
-    FailedWorld(long seed, boolean managed, String trace, Throwable cause) {
+    FailedWorld(long seed, Variant variant, String trace, Throwable cause) {
       super(
           "%s%n%nTo reproduce: ./failover bench simulation --seed %d%s%n%s"
-              .formatted(cause.getMessage(), seed, managed ? " --managed" : "", trace),
+              .formatted(cause.getMessage(), seed, variant.option(), trace),
           cause);
       this.seed = seed;
     }

@@ -38,6 +38,7 @@ final class ClusterInvariantChecker {
   /** Those that an operator restored to an older state, and has take writes of another history. */
   private final Set<SimulatedServer> restoredServers = new HashSet<>();
 
+  private final LossLimitChecker lossLimit = new LossLimitChecker();
   private SimulatedServer lastPromoted;
   private SimulatedServer promotingServer;
   private Cluster recordedCluster;
@@ -159,7 +160,14 @@ final class ClusterInvariantChecker {
               + lastPromoted.name()
               + " does not hold");
     }
+    checkLossLimit(commit);
     divergedRows++;
+  }
+
+  private void checkLossLimit(Acknowledged lost) {
+    if (spec.cluster().policy().enforcesLossLimit() && !changedManually) {
+      lossLimit.onLost(lost.by(), lost.row().timelineId(), SimulatedServer.endOfRow(lost.index()));
+    }
   }
 
   void onClaimed(
@@ -322,6 +330,10 @@ final class ClusterInvariantChecker {
       throw new InvariantViolation(
           "loss", server.name() + " is promoted, and nothing says what is lost");
     }
+    lossLimit.onPromotionStarted(
+        server,
+        spec.names().stream().map(actual::server).toList(),
+        claimed == null || inSwitchover ? 0 : claimed.cluster().policy().maxLossBytes());
     promotedInTerm = term;
     promotingServer = server;
   }
@@ -339,6 +351,7 @@ final class ClusterInvariantChecker {
               "durable",
               commit.row() + ", acknowledged by " + commit.by() + ", is not on " + server.name());
         }
+        checkLossLimit(commit);
         acknowledged.remove(commit);
         lostRows++;
       }
@@ -349,7 +362,8 @@ final class ClusterInvariantChecker {
   /** Checks at the end that the published primary holds every acknowledged commit. */
   void requireAllCommitsPresent(SimulatedServer primary) {
     for (Acknowledged commit : acknowledged) {
-      if (guaranteesNoLoss() && !commit.isStoredOn(primary)) {
+      if ((guaranteesNoLoss() || (spec.cluster().policy().enforcesLossLimit() && !changedManually))
+          && !commit.isStoredOn(primary)) {
         throw new InvariantViolation("durable", commit.row() + " is not on " + primary.name());
       }
     }

@@ -28,6 +28,9 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.failoverdashboard.simulation.control.ControlStatements;
 import org.failoverdashboard.simulation.control.ControlTables;
 import org.failoverdashboard.simulation.control.SimulatedControlDatabase;
@@ -379,6 +382,32 @@ public final class SimulationRun
     trace.add("FAULT", (paused ? "paused: " : "resumed: ") + spec.cluster().name());
     Cluster now = recorded(spec);
     tables.change(ClusterSpec.withNodesAndPause(now, now.nodes(), paused));
+  }
+
+  /** Changes the synchronous goal and the loss limit, as an operator would. */
+  public void setGoal(ClusterSpec spec, SynchronousGoal goal, long maxLossBytes) {
+    trace.add("FAULT", "goal " + goal.word() + " with a limit of " + maxLossBytes + " bytes");
+    Cluster now = recorded(spec);
+    Policy policy =
+        now.policy()
+            .with(PolicyField.SYNCHRONOUS_GOAL, goal)
+            .with(PolicyField.MAX_LOSS_BYTES, maxLossBytes);
+    tables.change(ClusterSpec.withNodesAndPause(now.with(policy), now.nodes(), now.paused()));
+  }
+
+  /** Returns how many acknowledged rows the cluster's failovers have lost. */
+  public long lostRows(ClusterSpec spec) {
+    return checkerFor(spec.cluster()).lostRows();
+  }
+
+  /** Returns how many rows a replaced primary of the cluster has acknowledged. */
+  public long divergedRows(ClusterSpec spec) {
+    return checkerFor(spec.cluster()).divergedRows();
+  }
+
+  /** Returns how many acknowledged rows the cluster has. */
+  public int acknowledgedRows(ClusterSpec spec) {
+    return checkerFor(spec.cluster()).acknowledgedRows();
   }
 
   /** An operator works on a node, or has done so. */
