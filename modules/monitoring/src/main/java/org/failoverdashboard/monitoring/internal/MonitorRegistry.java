@@ -219,6 +219,11 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     }
   }
 
+  /** Returns a live view. */
+  Collection<ClusterMonitor> clusterMonitors() {
+    return monitors.values();
+  }
+
   InstanceLoad load() {
     return pacer;
   }

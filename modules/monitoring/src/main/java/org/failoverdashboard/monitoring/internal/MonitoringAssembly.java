@@ -26,17 +26,39 @@ public final class MonitoringAssembly {
   private final Inventory inventory;
   private final ControlConnections connections;
   private final MonitorRegistry monitorRegistry;
+  private final LeaseGates gates;
 
-  /**
-   * @param monitoringListener receives the monitoring results
-   * @param threads creates one thread per monitored node, and short-lived ones
-   * @param instanceName the name of this instance
-   */
+  /** Assembles an instance that runs outside a container and has no region. */
   public MonitoringAssembly(
       Inventory inventory,
       MonitoringListener monitoringListener,
       ThreadFactory threads,
       String instanceName,
+      Time time) {
+    this(
+        inventory,
+        monitoringListener,
+        threads,
+        Thread.ofPlatform().daemon().factory(),
+        instanceName,
+        "",
+        time);
+  }
+
+  /**
+   * @param monitoringListener receives the monitoring results
+   * @param threads creates one thread per monitored node, and short-lived ones
+   * @param gateThreads creates the platform threads of the lease gates
+   * @param instanceName the name of this instance
+   * @param instanceRegion empty if it is not set
+   */
+  public MonitoringAssembly(
+      Inventory inventory,
+      MonitoringListener monitoringListener,
+      ThreadFactory threads,
+      ThreadFactory gateThreads,
+      String instanceName,
+      String instanceRegion,
       Time time) {
     NodeConnector connector = new NodeConnector(inventory);
     this.inventory = inventory;
@@ -44,6 +66,7 @@ public final class MonitoringAssembly {
     this.monitorRegistry =
         new MonitorRegistry(
             inventory, connector, connections, monitoringListener, threads, instanceName, time);
+    this.gates = new LeaseGates(inventory, connector, instanceRegion, gateThreads, time);
   }
 
   public MonitoringService monitors() {
@@ -89,16 +112,18 @@ public final class MonitoringAssembly {
   /** Reads the inventory and updates the monitors. */
   public void refresh() {
     inventory.refresh();
-    monitorRegistry.reconcile();
+    inventoryChanged();
   }
 
   /** Updates the monitors after nodes were added, removed or changed. */
   public void inventoryChanged() {
     monitorRegistry.reconcile();
+    gates.reconcile(monitorRegistry.clusterMonitors());
   }
 
   /** Stops all monitoring. */
   public void stop() {
+    gates.reconcile(List.of());
     monitorRegistry.stopAll();
     ScramProvider.uninstall();
   }

@@ -1,12 +1,16 @@
 package org.failoverdashboard.monitoring.internal;
 
+import jakarta.annotation.Resource;
+import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
+import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.InstanceLoad;
@@ -23,6 +27,8 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 /** CDI producers for the monitoring services. */
 @ApplicationScoped
 class MonitoringBeans {
+  @Resource(lookup = ManagedThreads.PLATFORM)
+  private ManagedThreadFactory platformThreads;
 
   @Produces
   @Singleton
@@ -32,6 +38,7 @@ class MonitoringBeans {
       Event<ClusterViewChanged> changed,
       Event<DomainEvent> domainEvents,
       @Setting.Value(Setting.INSTANCE) String instanceName,
+      @Setting.Value(Setting.INSTANCE_REGION) Optional<String> region,
       ThreadFactory threads,
       IdGenerator idGenerator,
       Time time) {
@@ -41,7 +48,8 @@ class MonitoringBeans {
             changed::fire,
             domainEvents::fire,
             new StateChangeEvents(instanceName, idGenerator, time));
-    return new MonitoringAssembly(inventory, events, threads, instanceName, time);
+    return new MonitoringAssembly(
+        inventory, events, threads, platformThreads, instanceName, region.orElse(""), time);
   }
 
   @Produces

@@ -24,6 +24,8 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Opens direct, unpooled connections to monitored servers. */
 final class NodeConnector {
+  private static final String APPLICATION_NAME = "failover-dashboard";
+
   /** The driver's shortest connect timeout, as it counts in whole seconds. */
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
@@ -78,11 +80,17 @@ final class NodeConnector {
    * matches the same pg_hba.conf line as a normal connection (PostgreSQL manual, 20.1).
    */
   Connection openReplicationConnection(Node node) throws SQLException {
+    return openReplicationConnection(node, APPLICATION_NAME);
+  }
+
+  Connection openReplicationConnection(Node node, String applicationName) throws SQLException {
     return connect(
         node,
         credentials(node).database(),
         SHORT_TIMEOUT,
         Map.of(
+            "ApplicationName",
+            applicationName,
             "replication",
             "database",
             "preferQueryMode",
@@ -108,7 +116,7 @@ final class NodeConnector {
     properties.setProperty("socketTimeout", formatSeconds(timeout));
     properties.setProperty("socketFactory", PromptCloseSockets.class.getName());
     properties.setProperty("gssEncMode", "disable");
-    properties.setProperty("ApplicationName", "failover-dashboard");
+    properties.setProperty("ApplicationName", APPLICATION_NAME);
     properties.setProperty("assumeMinServerVersion", "13");
     properties.setProperty("options", SessionSettings.OPTIONS);
     // Prepare the statement on the server at the first probe instead of the fifth.
