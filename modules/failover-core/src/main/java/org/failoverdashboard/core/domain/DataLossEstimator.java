@@ -131,7 +131,9 @@ public final class DataLossEstimator {
     }
     List<StandbyPosition> distant =
         finalPositions.stream().filter(it -> synchronous.isDistant(list, it.node())).toList();
-    if (distant.size() < list.distant().stream().mapToInt(synchronous::receiverCount).sum()) {
+    // Two receivers with the local standby's name confirm commits without the gate.
+    if (distant.size() < list.distant().stream().mapToInt(synchronous::receiverCount).sum()
+        || (list.local() != null && synchronous.receiverCount(list.local()) > 1)) {
       return Optional.empty();
     }
     List<String> exemptions = topology.waited().exempt();

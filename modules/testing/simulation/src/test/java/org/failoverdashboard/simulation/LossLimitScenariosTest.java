@@ -46,7 +46,7 @@ final class LossLimitScenariosTest {
     return stage(spec, DisabledSafeguard.NONE);
   }
 
-  /** The first and the last instance are outside the primary's region. */
+  /** The first instance leads. It and the last one are outside the primary's region. */
   private static Stage stage(ClusterSpec spec, DisabledSafeguard safeguard) {
     return Stage.create(
         spec,
@@ -55,6 +55,7 @@ final class LossLimitScenariosTest {
         run -> {
           new Sites(run, spec).placeInstances(List.of("away", "home", "home", "third"));
           run.stubbornClient("orders-1", "orders-1");
+          run.machines().stream().skip(1).forEach(it -> it.process().pause(Duration.ofMillis(500)));
         });
   }
 
