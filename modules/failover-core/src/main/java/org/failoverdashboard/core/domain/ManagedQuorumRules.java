@@ -123,7 +123,11 @@ public final class ManagedQuorumRules {
             && (standbys.isEmpty()
                 || SynchronousListRule.stopsCommits(
                     ManagedStandbyNames.requiredStandbys(current), standbys, streaming));
-    return harmful ? current : target;
+    // A gate cannot help yet, and adding it would suspend the guarantee until a standby streams.
+    boolean premature =
+        GatedList.parse(target).isPresent()
+            && !SynchronousListRule.isSatisfied(standbys, streaming);
+    return harmful || premature ? current : target;
   }
 
   /** A listed standby in maintenance prevents a lossless failover, so it is the last resort. */

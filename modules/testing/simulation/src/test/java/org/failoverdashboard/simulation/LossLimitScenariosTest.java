@@ -125,6 +125,9 @@ final class LossLimitScenariosTest {
       assertThat(stage.primary()).isEqualTo("orders-3");
       assertThat(commitsIn(stage, 2_000)).isPositive();
       assertThat(stage.simulationRun.lostRows(stage.spec)).isPositive();
+      assertThat(stage.countEvents("cluster.synchronous_standbys_changed"))
+          .as("the gate was added, and the new primary commits alone")
+          .isEqualTo(2);
 
       reconnect.run();
       stage.run(20);
@@ -289,14 +292,11 @@ final class LossLimitScenariosTest {
 
   @Test
   void primariesOverlapWithoutTheWaitForTheLease() {
-    // The gate still reaches the distant standby, so only the detach ends its renewals.
-    Consumer<Stage> scenario =
-        stage -> new Sites(stage.simulationRun, stage.spec).isolatePrimary(true);
+    ClusterSpec twoNodes = cluster(LARGE_LIMIT, CONTINUE, "home", "away");
+    Consumer<Stage> scenario = LossLimitScenariosTest::isolate;
 
-    assertThat(violation(threeNodes(LARGE_LIMIT), DisabledSafeguard.NONE, scenario)).isEmpty();
-
-    assertThat(
-            violation(threeNodes(LARGE_LIMIT), DisabledSafeguard.GATE_LEASE_NOT_AWAITED, scenario))
+    assertThat(violation(twoNodes, DisabledSafeguard.NONE, scenario)).isEmpty();
+    assertThat(violation(twoNodes, DisabledSafeguard.GATE_LEASE_NOT_AWAITED, scenario))
         .isEqualTo("one-primary");
   }
 
@@ -318,7 +318,15 @@ final class LossLimitScenariosTest {
               .forEach(host ->
                   stage.simulationRun.network().delay(host, "orders-3", Duration.ofMillis(300)));
           stage.simulationRun.setGoal(stage.spec, SynchronousGoal.BOUNDED, LARGE_LIMIT / 2);
-          stage.run(12);
+          String before = setting(stage);
+          stage.runUntil("the list changes", () -> !setting(stage).equals(before));
+          stage.runMillis(200);
+          // The leader would count both gates if it saw them.
+          stage.injectFault(
+              1,
+              "cut from the leader:",
+              () -> stage.simulationRun.cut("orders-1", "instance-1", true));
+          stage.run(4);
           stage.injectFault(
               1,
               "cut from its standbys:",
