@@ -7,6 +7,14 @@ import { mayChange } from "../lib/rights.js";
 
 const kept = (days) => (days === 0 ? "installation default" : `at least ${plural(days, "day")}`);
 
+const GOALS = {
+  none: "not managed",
+  node: "survive the loss of a node",
+  region: "survive the loss of a region",
+  domain: "survive the loss of a failure domain",
+  bounded: "limit the loss of a failure domain",
+};
+
 /** Each field's label and format, in the groups of WEB-INF/policy-fields.xhtml. */
 const GROUPS = {
   "Failover": {
@@ -14,7 +22,7 @@ const GROUPS = {
     profile: ["Timing profile", String],
     other_domains: ["Failover to another failure domain", (value) => (value === "manual" ? "on approval" : "automatic")],
     max_loss_bytes: ["Maximum data loss", (value) => (value === 0 ? "none" : bytes(value))],
-    synchronous_goal: ["Synchronous replication goal", (value) => (value === "none" ? "not managed" : `survive the loss of a ${value === "domain" ? "failure domain" : value}`)],
+    synchronous_goal: ["Synchronous replication goal", (value) => GOALS[value] ?? value],
     on_no_standby: ["When no standby meets the goal", (value) => (value === "continue" ? "continue and alert" : "block commits")],
   },
   "Failure detection": {

@@ -15,7 +15,6 @@ import jakarta.ws.rs.core.MediaType;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.openapi.annotations.Operation;
@@ -24,6 +23,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.common.PreviewDigest;
 import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
@@ -59,18 +59,24 @@ public class SynchronousReplicationResource {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
+  private static final String LIMIT_DESCRIPTION =
+      "The limit of the goal bounded, at least 65536; the default is the policy's, or else 16 MiB";
+
   /** The primary's setting, and the policy that maintains it. */
-  public record Waiting(String synchronousStandbyNames, String goal, String onNoStandby) {}
+  public record Waiting(
+      String synchronousStandbyNames, String goal, String onNoStandby, long maxLossBytes) {}
 
   /**
    * What enabling synchronous replication would do.
    *
-   * @param standbys the standbys that could confirm a commit
-   * @param addedLatencyMs the lowest {@code write_lag} among them; null without recent writes
+   * @param standbys the standbys that meet the goal
+   * @param addedLatencyMs the lowest {@code write_lag} among them, or among the local standbys if a
+   *     gate confirms for them; null without recent writes
    */
   public record SynchronousPreview(
       String goal,
       String onNoStandby,
+      long maxLossBytes,
       List<String> standbys,
       @Nullable Double addedLatencyMs,
       String summary,
@@ -97,19 +103,28 @@ public class SynchronousReplicationResource {
   @APIResponse(responseCode = "404", ref = "Problem")
   public SynchronousPreview previewSynchronous(
       @PathParam("name") String name,
-      @Parameter(description = "node, region or domain; the default is region") @QueryParam("goal")
+      @Parameter(description = "node, region, domain or bounded; the default is region")
+          @QueryParam("goal")
           @Nullable String goal,
       @Parameter(
               description =
                   "block or continue; the default is continue across exactly two regions, otherwise block")
           @QueryParam("on_no_standby")
-          @Nullable String onNoStandby) {
-    Cluster desiredCluster = parseChoice(goal, onNoStandby).applyTo(requireCluster(name));
-    List<String> standbys = eligibleStandbys(desiredCluster);
+          @Nullable String onNoStandby,
+      @Parameter(description = LIMIT_DESCRIPTION) @QueryParam("max_loss_bytes")
+          @Nullable String maxLossBytes) {
+    return preview(name, parseChoice(goal, onNoStandby, maxLossBytes));
+  }
+
+  /** Returns what {@link #introduce(String, SynchronousChoice)} would do. */
+  public SynchronousPreview preview(String name, SynchronousChoice choice) {
+    Cluster desiredCluster = choice.applyTo(requireCluster(name));
+    SynchronousOutlook outlook = SynchronousOutlook.of(desiredCluster);
+    List<String> awaitedStandbys = outlook.awaitedStandbys();
     Double latencyMs =
         views.cluster(name).stream()
             .flatMap(view -> view.nodes().stream())
-            .filter(node -> standbys.contains(node.name()))
+            .filter(node -> awaitedStandbys.contains(node.name()))
             .flatMap(node -> Stream.ofNullable(node.sender()))
             .flatMap(sender -> Stream.ofNullable(sender.writeLag()))
             .min(Comparator.naturalOrder())
@@ -119,17 +134,16 @@ public class SynchronousReplicationResource {
     return new SynchronousPreview(
         policy.synchronousGoal().word(),
         policy.onNoStandby().word(),
-        standbys,
+        policy.maxLossBytes(),
+        outlook.standbys(),
         latencyMs,
-        summary(policy, standbys, latencyMs),
+        outlook.summary(latencyMs),
         digest(desiredCluster));
   }
 
-  private static List<String> eligibleStandbys(Cluster cluster) {
-    return Optional.ofNullable(cluster.primary())
-        .flatMap(cluster::node)
-        .map(cluster::eligibleStandbys)
-        .orElse(List.of());
+  /** Whether the goal {@code bounded} would have a standby in another failure domain. */
+  public boolean canLimitLoss(String name) {
+    return SynchronousOutlook.spansFailureDomains(requireCluster(name));
   }
 
   private static String digest(Cluster desiredCluster) {
@@ -140,25 +154,8 @@ public class SynchronousReplicationResource {
             desiredCluster.term(),
             policy.synchronousGoal(),
             policy.onNoStandby(),
-            eligibleStandbys(desiredCluster).stream().sorted().toList()));
-  }
-
-  private static String summary(Policy policy, List<String> standbys, @Nullable Double latencyMs) {
-    if (standbys.isEmpty()) {
-      return "The cluster has no standby that could confirm commits.";
-    }
-    return "With synchronous replication, commits wait for %s. %s If no such standby is available, %s."
-        .formatted(
-            String.join(" or ", standbys),
-            latencyMs == null
-                ? "The added latency is unknown, because no recent write was replicated."
-                : String.format(
-                    Locale.ROOT,
-                    "Each takes about %.1f ms longer, plus a disk flush on the standby.",
-                    latencyMs),
-            policy.continuesWithoutStandby()
-                ? "commits continue in the primary's region alone, and an alert fires"
-                : "commits block");
+            policy.maxLossBytes(),
+            SynchronousOutlook.of(desiredCluster).standbys()));
   }
 
   @POST
@@ -166,35 +163,35 @@ public class SynchronousReplicationResource {
   @Operation(
       summary = "Enable synchronous replication on every node",
       description =
-          "Sets each standby's application_name to its node name, and a policy that allows no data loss."
+          "Sets each standby's application_name to its node name, and a policy that allows no data loss, or at most max_loss_bytes with the goal bounded."
               + " Failover Dashboard then maintains synchronous_standby_names on every node."
               + " Refused if a custom list exists. With a single standby, on_no_standby is required."
-              + " An explicit goal region or domain needs a second one, and with only two also on_no_standby.")
+              + " An explicit goal region, domain or bounded needs a second region or failure domain, and with only two also on_no_standby.")
   @APIResponse(responseCode = "200", description = "The setting now in effect")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Waiting introduce(
       @PathParam("name") String name,
-      @Parameter(description = "node, region or domain; the default is region") @QueryParam("goal")
+      @Parameter(description = "node, region, domain or bounded; the default is region")
+          @QueryParam("goal")
           @Nullable String goal,
       @Parameter(
               description =
                   "block or continue; the default is continue across exactly two regions, otherwise block")
           @QueryParam("on_no_standby")
           @Nullable String onNoStandby,
+      @Parameter(description = LIMIT_DESCRIPTION) @QueryParam("max_loss_bytes")
+          @Nullable String maxLossBytes,
       @BeanParam PreviewQuery precondition)
       throws InterruptedException {
+    SynchronousChoice choice = parseChoice(goal, onNoStandby, maxLossBytes);
     PreviewDigest.require(
-        precondition.digest,
-        digest(parseChoice(goal, onNoStandby).applyTo(requireCluster(name))),
-        "Cluster " + name);
-    return introduce(name, goal, onNoStandby);
+        precondition.digest, digest(choice.applyTo(requireCluster(name))), "Cluster " + name);
+    return introduce(name, choice);
   }
 
   /** Enables synchronous replication without a precondition. */
-  public Waiting introduce(String name, @Nullable String goal, @Nullable String onNoStandby)
-      throws InterruptedException {
+  public Waiting introduce(String name, SynchronousChoice choice) throws InterruptedException {
     Cluster cluster = requireCluster(name);
-    SynchronousChoice choice = parseChoice(goal, onNoStandby);
     Readiness readiness =
         readinessService
             .now(cluster.id())
@@ -218,25 +215,40 @@ public class SynchronousReplicationResource {
           throw new InventoryConflictException("", reason);
         });
     String standbyNames = replicationService.enable(name, choice, caller.actor());
-    awaitConfirmation(name, standbyNames);
+    String confirmedNames = awaitConfirmation(name, standbyNames);
     Policy policy = requireCluster(name).policy();
-    return new Waiting(standbyNames, policy.synchronousGoal().word(), policy.onNoStandby().word());
+    return new Waiting(
+        confirmedNames,
+        policy.synchronousGoal().word(),
+        policy.onNoStandby().word(),
+        policy.maxLossBytes());
   }
 
   /**
    * A lossless failover is possible only after the confirmation. Readiness reports a longer delay.
+   *
+   * @return the list, with its gate if the leader instance has added one
    */
-  private void awaitConfirmation(String name, String names) throws InterruptedException {
+  private String awaitConfirmation(String name, String names) throws InterruptedException {
     long deadlineNanos = time.nanoTime() + CONFIRMATION_TIMEOUT.toNanos();
     while (time.nanoTime() - deadlineNanos < 0 && !requireCluster(name).paused()) {
-      SynchronousQuorum quorum = requireCluster(name).quorum();
-      if (quorum != null
-          && quorum.settled()
-          && SynchronousSetting.of(names).names().containsAll(quorum.standbys())) {
-        return;
+      Cluster cluster = requireCluster(name);
+      SynchronousQuorum quorum = cluster.quorum();
+      if (quorum != null && quorum.settled()) {
+        if (SynchronousOutlook.of(cluster).gated()) {
+          Optional<GatedList> gatedList =
+              GatedList.of(quorum.standbys())
+                  .filter(it -> it.limitBytes() == cluster.policy().maxLossBytes());
+          if (gatedList.isPresent()) {
+            return gatedList.get().setting();
+          }
+        } else if (SynchronousSetting.of(names).names().containsAll(quorum.standbys())) {
+          return names;
+        }
       }
       time.sleep(POLL_INTERVAL);
     }
+    return names;
   }
 
   private Cluster requireCluster(String name) {
@@ -245,12 +257,20 @@ public class SynchronousReplicationResource {
         .orElseThrow(() -> new NotInInventoryException("There is no cluster " + name + "."));
   }
 
-  private static SynchronousChoice parseChoice(
-      @Nullable String goal, @Nullable String onNoStandby) {
+  /** Parses the query parameters, or the form fields of the same names. */
+  public static SynchronousChoice parseChoice(
+      @Nullable String goal, @Nullable String onNoStandby, @Nullable String maxLossBytes) {
+    if (maxLossBytes != null && !maxLossBytes.matches("\\d{1,18}")) {
+      throw new InvalidInputException(
+          "max_loss_bytes", "must be a number of bytes, such as 16777216");
+    }
     SynchronousChoice choice =
-        new SynchronousChoice(SynchronousGoal.of(goal), NoStandbyAction.of(onNoStandby));
+        new SynchronousChoice(
+            SynchronousGoal.of(goal),
+            NoStandbyAction.of(onNoStandby),
+            maxLossBytes == null ? null : Long.valueOf(maxLossBytes));
     if (goal != null && (choice.goal() == null || choice.goal() == SynchronousGoal.NONE)) {
-      throw new InvalidInputException("goal", "must be node, region or domain");
+      throw new InvalidInputException("goal", "must be node, region, domain or bounded");
     }
     if (onNoStandby != null && choice.onNoStandby() == null) {
       throw new InvalidInputException("on_no_standby", "must be block or continue");

@@ -19,9 +19,12 @@ import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.policy.LossLimit;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.policy.SynchronousGoal;
+import org.failoverdashboard.regions.api.postgres.SynchronousChoice;
 import org.failoverdashboard.web.operations.SynchronousReplicationResource;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +51,7 @@ public class InventoryClusterPage {
   private List<NodeForm> nodes = List.of();
   private boolean paused;
   private boolean synchronousManaged;
+  private boolean lossLimited;
   private boolean responseRequired = true;
 
   @PostConstruct
@@ -60,10 +64,9 @@ public class InventoryClusterPage {
     ClusterForm cluster = versionedForm.form();
     nodes = cluster.nodes() == null ? List.of() : cluster.nodes();
     paused = Boolean.TRUE.equals(cluster.paused());
-    synchronousManaged =
-        requireNonNullElse(cluster.policy(), PolicyForm.EMPTY)
-            .or(Policy.DEFAULT)
-            .managesSynchronousStandbys();
+    Policy policy = requireNonNullElse(cluster.policy(), PolicyForm.EMPTY).or(Policy.DEFAULT);
+    synchronousManaged = policy.managesSynchronousStandbys();
+    lossLimited = policy.enforcesLossLimit();
     fillForm(versionedForm);
   }
 
@@ -104,7 +107,18 @@ public class InventoryClusterPage {
   public SynchronousReplicationResource.@Nullable SynchronousPreview getSynchronousPreview() {
     return nodes.isEmpty()
         ? null
-        : synchronousReplication.previewSynchronous(clusterName, null, null);
+        : synchronousReplication.preview(clusterName, SynchronousChoice.DEFAULT);
+  }
+
+  /** Describes the goal {@code bounded}; null if the cluster has it already, or cannot use it. */
+  public @Nullable String getLossLimitSummary() {
+    return nodes.isEmpty() || lossLimited || !synchronousReplication.canLimitLoss(clusterName)
+        ? null
+        : synchronousReplication
+            .preview(
+                clusterName,
+                new SynchronousChoice(SynchronousGoal.BOUNDED, null, LossLimit.DEFAULT_BYTES))
+            .summary();
   }
 
   public SynchronousStatus getSynchronousStatus() {
@@ -188,17 +202,28 @@ public class InventoryClusterPage {
     form.requireUnchanged(clusterName);
     PreviewDigest.require(
         InventoryPage.requestParameter(PreviewDigest.NAME),
-        synchronousReplication.previewSynchronous(clusterName, null, null).previewDigest(),
+        synchronousReplication.preview(clusterName, SynchronousChoice.DEFAULT).previewDigest(),
         clusterName);
     try {
-      String action = form.text("without_standby");
-      synchronousReplication.introduce(
-          clusterName, null, action == null || action.isEmpty() ? null : action);
+      synchronousReplication.introduce(clusterName, readSynchronousChoice());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InventoryConflictException(
           "", "Failover Dashboard is shutting down. Try again after it restarts.");
     }
+  }
+
+  /** A limit selects the goal {@code bounded}. */
+  private SynchronousChoice readSynchronousChoice() {
+    form.mapField("loss_limit", PolicyField.MAX_LOSS_BYTES.key());
+    form.mapField("without_standby", PolicyField.ON_NO_STANDBY.key());
+    String limit = form.text("loss_limit");
+    return SynchronousReplicationResource.parseChoice(
+        limit == null ? null : SynchronousGoal.BOUNDED.word(),
+        form.text("without_standby"),
+        limit == null
+            ? null
+            : String.valueOf(PolicyUnits.parse(PolicyField.MAX_LOSS_BYTES, limit)));
   }
 
   public void delete() {

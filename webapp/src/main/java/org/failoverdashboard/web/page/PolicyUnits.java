@@ -32,6 +32,11 @@ final class PolicyUnits {
     return parsers;
   }
 
+  /** Parses the text of a size or duration field. */
+  static long parse(PolicyField field, String text) {
+    return parseFieldValue(field, Quantity.ofField(field.key()).orElseThrow(), text);
+  }
+
   /** Checks the range too, because the inventory would state the limits without units. */
   private static long parseFieldValue(PolicyField field, Quantity unit, String text) {
     String errorReason;

@@ -144,6 +144,34 @@ final class InventoryPagesIT extends BrowserTestBase {
   }
 
   @Test
+  void lossLimitIsEnteredWithSynchronousReplicationAndEndsWithItsGoal() {
+    system.dashboard().awaitHealthy();
+    dashboardBrowser.signIn("/inventory/clusters/catalog");
+    String maxLoss = dashboardBrowser.field("max_loss_bytes").inputValue();
+    assertThat(page.locator("#loss-limit-preview")).containsText("commits return at local speed");
+    dashboardBrowser.field("without_standby").selectOption("continue");
+    dashboardBrowser.fill("loss_limit", "1 kB");
+    dashboardBrowser.press("lose-nothing");
+    assertThat(page.locator("#synchronous")).containsText("must be at least 65536");
+    dashboardBrowser.checkPageAtAllWidths("loss-limit");
+    dashboardBrowser.fill("loss_limit", "4 MB");
+    try {
+      dashboardBrowser.press("lose-nothing");
+      assertThat(page.locator("#synchronous-preview")).containsText("at most 4.0 MB");
+      assertThat(dashboardBrowser.field("synchronous_goal")).hasValue("bounded");
+      assertThat(dashboardBrowser.field("max_loss_bytes")).hasValue("4 MB");
+
+      dashboardBrowser.field("synchronous_goal").selectOption("node");
+      dashboardBrowser.press("save");
+      assertThat(page.locator("main")).containsText("Set it to 0 in this edit");
+    } finally {
+      dashboardBrowser.open("/inventory/clusters/catalog");
+      dashboardBrowser.confirmAndPress("wait-no-more");
+      assertThat(dashboardBrowser.field("max_loss_bytes")).hasValue(maxLoss);
+    }
+  }
+
+  @Test
   void pauseOpensTheDialogOfTheClusterPage() {
     dashboardBrowser.signIn("/inventory/clusters/catalog");
 

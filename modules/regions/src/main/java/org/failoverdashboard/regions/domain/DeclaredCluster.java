@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
@@ -54,6 +55,29 @@ public record DeclaredCluster(
             nodes.stream()
                 .filter(it -> !it.name().equals(primaryName) && it.promotion() != Promotion.NEVER)
                 .toList());
+  }
+
+  /** Whether the goal enforces a loss limit, and a standby in another failure domain allows it. */
+  boolean usesGate() {
+    return policy.enforcesLossLimit()
+        && primary()
+            .filter(it -> promotableStandbys().anyMatch(other -> !inSameDomain(it, other)))
+            .isPresent();
+  }
+
+  /** Whether the primary has a promotable standby in its own failure domain. */
+  boolean hasLocalStandby() {
+    return primary()
+        .filter(it -> promotableStandbys().anyMatch(other -> inSameDomain(it, other)))
+        .isPresent();
+  }
+
+  private Stream<DeclaredNode> promotableStandbys() {
+    return nodes.stream().filter(it -> !it.primary() && it.promotion() != Promotion.NEVER);
+  }
+
+  private static boolean inSameDomain(DeclaredNode first, DeclaredNode second) {
+    return first.failureDomain().equals(second.failureDomain());
   }
 
   public DeclaredCluster withNodes(List<DeclaredNode> newNodes) {

@@ -2,6 +2,7 @@ package org.failoverdashboard.regions.domain;
 
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
@@ -74,19 +75,32 @@ final class DurabilityRules {
     if (maintained || server == null || !server.hasManagedList()) {
       return Optional.empty();
     }
-    List<String> listed = ManagedStandbyNames.standbys(server.standbyNames());
     List<String> removed = change.removedNodes().stream().map(DeclaredNode::name).toList();
-    List<String> remaining = listed.stream().filter(it -> !removed.contains(it)).toList();
-    if (!SynchronousListRule.stopsCommits(listed, remaining, server.streaming())) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        "Commits on %s would still wait for %s, because the list is not maintained while %s. First %s."
-            .formatted(
-                primary.name(),
-                String.join(" or ", listed),
-                after.paused() ? "the cluster is paused" : "synchronous_goal is none",
-                after.paused() ? "resume the cluster, or " + turnOff() : turnOff()));
+    List<String> streaming = server.streaming();
+    return awaitedGroups(server.standbyNames()).stream()
+        .filter(listed ->
+            SynchronousListRule.stopsCommits(
+                listed, listed.stream().filter(it -> !removed.contains(it)).toList(), streaming))
+        .findFirst()
+        .map(listed ->
+            "Commits on %s would still wait for %s, because the list is not maintained while %s. First %s."
+                .formatted(
+                    primary.name(),
+                    String.join(" or ", listed),
+                    after.paused() ? "the cluster is paused" : "synchronous_goal is none",
+                    after.paused() ? "resume the cluster, or " + turnOff() : turnOff()));
+  }
+
+  /**
+   * Returns groups of standbys that each need a streaming member. Without its local standby, a
+   * gated list confirms commits only at the distant standby's speed, and only while the gate runs.
+   */
+  private static List<List<String>> awaitedGroups(String setting) {
+    List<String> required = ManagedStandbyNames.requiredStandbys(setting);
+    return GatedList.parse(setting)
+        .map(GatedList::local)
+        .map(local -> List.of(required, List.of(local)))
+        .orElse(List.of(required));
   }
 
   private Optional<String> renamedStandby(ServerIndex index) {
@@ -125,14 +139,21 @@ final class DurabilityRules {
 
   private Optional<String> noRemoteStandbyLeft() {
     SynchronousGoal goal = after.policy().synchronousGoal();
+    boolean limited = after.policy().enforcesLossLimit();
     return goal.isRemote()
             && before.policy().synchronousGoal() == goal
             && hasRemoteStandby(before, eligibleBefore)
             && !hasRemoteStandby(after, eligibleAfter)
             && !eligibleAfter.isEmpty()
         ? Optional.of(
-            "No promotable standby would be left outside the %2$s of %1$s, so commits would no longer survive the loss of that %2$s. First add a standby in another %2$s, or set synchronous_goal to node."
-                .formatted(primary.name(), goal.unit()))
+            "No promotable standby would be left outside the %2$s of %1$s, so %3$s. First add a standby in another %2$s, or set synchronous_goal to node%4$s."
+                .formatted(
+                    primary.name(),
+                    goal.unit(),
+                    limited
+                        ? "the loss limit would no longer apply"
+                        : "commits would no longer survive the loss of that " + goal.unit(),
+                    limited ? " and max_loss_bytes to 0" : ""))
         : Optional.empty();
   }
 
@@ -149,7 +170,7 @@ final class DurabilityRules {
         || after.policy().continuesWithoutStandby()
         || (!change.changesCommitRule() && change.alteredNodes().isEmpty())
         || !SynchronousListRule.stopsCommits(
-            ManagedStandbyNames.standbys(server.standbyNames()),
+            ManagedStandbyNames.requiredStandbys(server.standbyNames()),
             eligibleAfter,
             server.streaming())) {
       return Optional.empty();

@@ -197,13 +197,11 @@ final class EditEffects {
 
   private void describeDurability(DeclaredCluster before, DeclaredCluster after) {
     Policy policy = after.policy();
-    if (change.changes(it -> it.policy().maxLossBytes())) {
+    if (change.changes(EditEffects::describeLoss)) {
+      boolean limitEnds = before.policy().enforcesLossLimit() && !policy.enforcesLossLimit();
       add(
           EffectKind.DURABILITY,
-          policy.maxLossBytes() == 0
-              ? "An automatic failover runs only if it loses no commit."
-              : "An automatic failover may lose up to %d bytes of WAL."
-                  .formatted(policy.maxLossBytes()));
+          (limitEnds ? "The loss limit is no longer enforced. " : "") + describeLoss(after));
     }
     String primary = after.primary().map(DeclaredNode::name).orElse(null);
     if (!policy.managesSynchronousStandbys() && before.policy().managesSynchronousStandbys()) {
@@ -214,18 +212,41 @@ final class EditEffects {
         && primary != null
         && (change.changes(it -> it.eligibleStandbys(primary))
             || change.changes(it -> it.policy().synchronousGoal())
+            || change.changes(DeclaredCluster::usesGate)
             || change.changes(it -> it.policy().onNoStandby()))) {
       List<String> standbys = after.eligibleStandbys(primary);
       add(
           EffectKind.DURABILITY,
           (standbys.isEmpty()
                   ? "No standby can confirm the commits of %s.".formatted(primary)
-                  : "Commits on %s wait for %s, once such a standby has caught up."
-                      .formatted(primary, String.join(" or ", standbys)))
+                  : after.usesGate()
+                      ? "Commits on %s return at local speed while the distant standby %s keeps up."
+                          .formatted(primary, String.join(" or ", standbys))
+                      : "Commits on %s wait for %s, once such a standby has caught up."
+                          .formatted(primary, String.join(" or ", standbys)))
               + (policy.continuesWithoutStandby()
                   ? " Without one, commits continue and an alert fires."
                   : " Without one, commits block."));
     }
+  }
+
+  private static String describeLoss(DeclaredCluster cluster) {
+    Policy policy = cluster.policy();
+    if (cluster.usesGate()) {
+      return "Commits wait whenever the other failure domains would lack more than %d bytes of WAL. An automatic failover may lose that much %s."
+          .formatted(
+              policy.maxLossBytes(),
+              cluster.hasLocalStandby()
+                  ? "if the primary's failure domain is lost"
+                  : "even if only the primary is lost, because its failure domain has no promotable standby");
+    }
+    if (policy.enforcesLossLimit()) {
+      return "The limit of %d bytes applies once a promotable standby is in another failure domain. Until then, the goal bounded acts like node."
+          .formatted(policy.maxLossBytes());
+    }
+    return policy.maxLossBytes() == 0
+        ? "An automatic failover runs only if it loses no commit."
+        : "An automatic failover may lose up to %d bytes of WAL.".formatted(policy.maxLossBytes());
   }
 
   private void addFor(EffectKind kind, String template, List<String> nodes) {

@@ -21,6 +21,8 @@ import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,10 +93,9 @@ final class InventoryDocumentValidator {
     checkUniqueNames(
         fieldValidator, "nodes", "name", nodes.stream().map(DeclaredNode::name).toList());
     checkSinglePrimary(fieldValidator, nodes);
-    Policy defaultPolicy = storedCluster.map(it -> defaultsFor(it.policy())).orElse(Policy.DEFAULT);
     return new DeclaredCluster(
         clusterName,
-        PolicyValidator.read(form.policy(), defaultPolicy, fieldValidator.nested("policy")),
+        readPolicy(form.policy(), storedCluster, fieldValidator.nested("policy")),
         isSuspended(
             form.paused(),
             storedCluster.filter(DeclaredCluster::paused).isPresent(),
@@ -109,6 +110,25 @@ final class InventoryDocumentValidator {
             stored.cluster(clusterName).map(DeclaredCluster::clients).orElse(DeclaredRouting.NONE),
             fieldValidator),
         readCloudNativePg(form, stored.cluster(clusterName), fieldValidator));
+  }
+
+  private static Policy readPolicy(
+      @Nullable PolicyForm form,
+      Optional<DeclaredCluster> storedCluster,
+      FieldValidator fieldValidator) {
+    if (storedCluster.isEmpty()) {
+      return PolicyValidator.read(form, Policy.DEFAULT, fieldValidator);
+    }
+    Policy stored = storedCluster.get().policy();
+    Policy defaults = defaultsFor(stored);
+    SynchronousGoal goal = form == null ? null : SynchronousGoal.of(form.synchronousGoal());
+    // An enforced limit is part of its goal, and is kept with it.
+    if (stored.enforcesLossLimit() && (goal == null || goal == stored.synchronousGoal())) {
+      defaults = defaults.with(PolicyField.MAX_LOSS_BYTES, stored.maxLossBytes());
+    }
+    Policy policy = PolicyValidator.read(form, defaults, fieldValidator);
+    PolicyValidator.checkLimitEndsWithItsGoal(stored, policy, fieldValidator);
+    return policy;
   }
 
   /** Omitting a field must neither change an existing cluster's servers nor remove a safeguard. */

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.failoverdashboard.regions.api.policy.DailyWindow;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
+import org.failoverdashboard.regions.api.policy.LossLimit;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.OtherDomains;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -52,7 +53,24 @@ public final class PolicyValidator {
     Policy policy = withoutDelaysOfAnotherProfile(form).or(defaults);
     checkSilenceLimit(fieldValidator, policy);
     checkHomeHasRegionOrder(fieldValidator, policy);
+    if (policy.enforcesLossLimit()) {
+      LossLimit.violation(policy.maxLossBytes())
+          .ifPresent(it -> fieldValidator.reject(PolicyField.MAX_LOSS_BYTES.key(), it));
+    }
     return policy;
+  }
+
+  /**
+   * Refuses an edit that ends the goal {@code bounded} but repeats its limit, as an edited export
+   * does. Resetting the limit instead would let a second import of the same file restore it.
+   */
+  static void checkLimitEndsWithItsGoal(
+      Policy stored, Policy edited, FieldValidator fieldValidator) {
+    if (stored.enforcesLossLimit() && edited.estimatedLossLimit() == stored.maxLossBytes()) {
+      fieldValidator.reject(
+          PolicyField.MAX_LOSS_BYTES.key(),
+          "is enforced only with the goal bounded, and would now allow a failover that loses an unknown amount. Set it to 0 in this edit. To allow such a failover, raise it afterward");
+    }
   }
 
   /**
@@ -96,7 +114,9 @@ public final class PolicyValidator {
       case ON_WRITES_STALLED, ON_SILENCE_WITHOUT_QUORUM ->
           FailureResponse.of((String) value) != null ? null : "alert or fail_over";
       case SYNCHRONOUS_GOAL ->
-          SynchronousGoal.of((String) value) != null ? null : "none, node, region or domain";
+          SynchronousGoal.of((String) value) != null
+              ? null
+              : "none, node, region, domain or bounded";
       case OTHER_DOMAINS -> OtherDomains.of((String) value) != null ? null : "automatic or manual";
       case ON_NO_STANDBY -> NoStandbyAction.of((String) value) != null ? null : "block or continue";
       case PROFILE -> TimingProfile.of((String) value) != null ? null : "balanced or fastest";

@@ -1,9 +1,11 @@
 package org.failoverdashboard.regions.api.postgres;
 
 import java.util.Objects;
+import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.LossLimit;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
@@ -15,15 +17,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param goal null for the default
  * @param onNoStandby null for the default
+ * @param maxLossBytes the limit of the goal {@code bounded}; null for the policy's, or the default
  */
 public record SynchronousChoice(
-    @Nullable SynchronousGoal goal, @Nullable NoStandbyAction onNoStandby) {
-  public static final SynchronousChoice DEFAULT = new SynchronousChoice(null, null);
+    @Nullable SynchronousGoal goal,
+    @Nullable NoStandbyAction onNoStandby,
+    @Nullable Long maxLossBytes) {
+  public static final SynchronousChoice DEFAULT = new SynchronousChoice(null, null, null);
 
   /**
    * Returns the cluster with the resulting policy. Earlier choices are kept. By default commits
    * block without a standby, except across exactly two regions, where the loss of either would
    * block them. A user who names a remote goal must choose: see {@link #requireComplete}.
+   *
+   * @throws InvalidInputException if the limit does not suit the goal
    */
   public Cluster applyTo(Cluster cluster) {
     Policy policy = cluster.policy();
@@ -37,9 +44,29 @@ public record SynchronousChoice(
             : policy.onNoStandby();
     return cluster.with(
         policy
-            .with(PolicyField.MAX_LOSS_BYTES, 0L)
+            .with(PolicyField.MAX_LOSS_BYTES, lossLimit(effectiveGoal, policy))
             .with(PolicyField.SYNCHRONOUS_GOAL, effectiveGoal)
             .with(PolicyField.ON_NO_STANDBY, Objects.requireNonNullElse(onNoStandby, fallback)));
+  }
+
+  private long lossLimit(SynchronousGoal effectiveGoal, Policy policy) {
+    String field = PolicyField.MAX_LOSS_BYTES.key();
+    if (effectiveGoal != SynchronousGoal.BOUNDED) {
+      if (maxLossBytes != null) {
+        throw new InvalidInputException(
+            field, "applies only to the goal bounded. Choose that goal, or omit the limit");
+      }
+      return 0;
+    }
+    long limitBytes =
+        Objects.requireNonNullElse(
+            maxLossBytes,
+            policy.maxLossBytes() > 0 ? policy.maxLossBytes() : LossLimit.DEFAULT_BYTES);
+    LossLimit.violation(limitBytes)
+        .ifPresent(reason -> {
+          throw new InvalidInputException(field, reason);
+        });
+    return limitBytes;
   }
 
   /**

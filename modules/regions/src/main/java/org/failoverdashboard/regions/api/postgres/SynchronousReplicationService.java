@@ -10,10 +10,10 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 public interface SynchronousReplicationService {
   /**
    * Sets each standby's application name to its node name, enables synchronous replication on every
-   * server (the primary last), and sets the allowed data loss to zero. The leader instance
-   * maintains the lists from then on.
+   * server (the primary last), and sets the allowed data loss to zero, or to the limit of the goal
+   * {@code bounded}. The leader instance maintains the lists from then on, and adds the lease gate.
    *
-   * @return the primary's new {@code synchronous_standby_names}
+   * @return the primary's new {@code synchronous_standby_names}, without a gate
    * @throws NotInInventoryException if the cluster does not exist
    * @throws InventoryConflictException if a precondition fails; commit behavior is then unchanged
    * @throws InvalidInputException if a server rejects the connection or a setting

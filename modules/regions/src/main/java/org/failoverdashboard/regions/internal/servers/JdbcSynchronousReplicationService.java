@@ -89,6 +89,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
       throws InterruptedException {
     Cluster cluster = inventory.requireCluster(name);
     choice.requireComplete(cluster);
+    Cluster desiredCluster = choice.applyTo(cluster);
     List<Server> servers = new ArrayList<>();
     ReplacedSettings settingsStore = new ReplacedSettings(controlDatabase);
     boolean alreadyEnabled = settingsStore.find(cluster.id()).isPresent();
@@ -105,13 +106,13 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
     boolean managesStandbys = cluster.policy().managesSynchronousStandbys();
     SynchronousReplicationPlan plan =
         SynchronousReplicationPlan.of(servers, managesStandbys || choice.onNoStandby() != null);
-    Cluster desiredCluster = choice.applyTo(cluster);
     Node primary = cluster.node(plan.primary()).orElseThrow();
     String standbyNames = ManagedStandbyNames.of(desiredCluster.eligibleStandbys(primary));
     if (servers.stream().allMatch(server -> server.names().isBlank())) {
       settingsStore.delete(cluster.id());
     }
-    settingsStore.save(cluster.id(), new Before(cluster.policy().maxLossBytes(), replacedValues));
+    settingsStore.save(
+        cluster.id(), new Before(cluster.policy().estimatedLossLimit(), replacedValues));
     recordEvent(
         cluster,
         "cluster.waits_for_standbys",
@@ -270,8 +271,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   @Override
   public List<String> revert(String name, Actor actor) {
     Cluster cluster = inventory.requireCluster(name);
-    requireAccepted(
-        name, cluster.policy().with(PolicyField.SYNCHRONOUS_GOAL, SynchronousGoal.NONE), actor);
+    requireAccepted(name, withoutGoal(cluster.policy()), actor);
     // The standbys must keep the setting for as long as the primary has it.
     List<Node> nodesPrimaryFirst =
         cluster.nodes().stream()
@@ -307,10 +307,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
     if (managesStandbys) {
       changePolicy(
           name,
-          now ->
-              now.policy()
-                  .with(PolicyField.SYNCHRONOUS_GOAL, SynchronousGoal.NONE)
-                  .with(PolicyField.ON_NO_STANDBY, NoStandbyAction.BLOCK),
+          now -> withoutGoal(now.policy()).with(PolicyField.ON_NO_STANDBY, NoStandbyAction.BLOCK),
           actor);
       replaced.withdrawQuorum(cluster.id());
     }
@@ -325,13 +322,20 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
           before.servers().getOrDefault(node.name(), Map.of());
       messages.addAll(runOnNode(node, server -> restore(node, server, savedValues)));
     }
-    if (cluster.policy().maxLossBytes() == 0 && before.maxLossBytes() > 0) {
+    if (cluster.policy().estimatedLossLimit() == 0 && before.maxLossBytes() > 0) {
       changePolicy(
           name, now -> now.policy().with(PolicyField.MAX_LOSS_BYTES, before.maxLossBytes()), actor);
       messages.add("Restored max_loss_bytes = %d in the policy.".formatted(before.maxLossBytes()));
     }
     replaced.delete(cluster.id());
     return List.copyOf(messages);
+  }
+
+  /** An enforced limit ends with its goal, or it would allow a failover with an unknown loss. */
+  private static Policy withoutGoal(Policy policy) {
+    return policy
+        .with(PolicyField.SYNCHRONOUS_GOAL, SynchronousGoal.NONE)
+        .with(PolicyField.MAX_LOSS_BYTES, policy.estimatedLossLimit());
   }
 
   /** A fenced node gets its previous list back when it is unfenced. */
