@@ -148,12 +148,14 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
     retry(() -> session.api().update(path("policy"), fields));
   }
 
-  void enableSynchronousReplication(String goal, @Nullable NoStandbyAction action) {
+  void enableSynchronousReplication(
+      String goal, @Nullable NoStandbyAction action, @Nullable Long maxLossBytes) {
     String path =
         path(
             "synchronous-replication?goal="
                 + goal
-                + (action == null ? "" : "&on_no_standby=" + action.word()));
+                + (action == null ? "" : "&on_no_standby=" + action.word())
+                + (maxLossBytes == null ? "" : "&max_loss_bytes=" + maxLossBytes));
     retry(() -> session.api().post(path, JsonTrees.object()));
     session.printMessage(session.api().get(path).path("summary").asText());
   }

@@ -73,7 +73,7 @@ record PatroniTranslation(PatroniCluster patroni) {
     if (patroni.isSynchronous()) {
       if (options.durability == Durability.ASYNC || options.durability == Durability.KEEP) {
         throw ClientException.refused(
-            "Patroni replicates synchronously, so the takeover does too. Use --durability node, region or domain.");
+            "Patroni replicates synchronously, so the takeover does too. Use --durability node, region, domain or bounded.");
       }
       if (options.durability == null) {
         options.durability = alreadySynchronous ? storedGoal : Durability.NODE;
@@ -118,6 +118,9 @@ record PatroniTranslation(PatroniCluster patroni) {
           "synchronous_mode: commits wait for any one promotable standby"
               + (options.durability != null && options.durability.isRemote()
                   ? " in another " + options.durability.place()
+                  : "")
+              + (options.durability == Durability.BOUNDED
+                  ? ", once it lacks more than max_loss_bytes"
                   : ""));
       if (options.onNoStandby != null) {
         lines.add(
@@ -150,6 +153,10 @@ record PatroniTranslation(PatroniCluster patroni) {
     if (options.durability == Durability.ASYNC) {
       losses.add(
           "A LOST HOST IS NO LONGER FAILED OVER AUTOMATICALLY, because replication is asynchronous. Use --durability node, or configure a fence command (docs/operations/hooks.md).");
+    }
+    if (options.durability == Durability.BOUNDED && patroni.isSynchronous()) {
+      losses.add(
+          "A FAILOVER TO ANOTHER SITE CAN LOSE COMMITS, up to max_loss_bytes. To lose none, use --durability domain.");
     }
     losses.add(
         "patronictl and Patroni's REST API stop. So do the health checks, metrics and backup scripts that use them.");

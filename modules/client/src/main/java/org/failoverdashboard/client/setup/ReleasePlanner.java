@@ -12,6 +12,7 @@ import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
+import org.failoverdashboard.client.setup.SetupOptions.Durability;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 
@@ -169,10 +170,15 @@ public final class ReleasePlanner {
           () -> api.update(path("policy"), JsonTrees.object().put("on_no_standby", "continue")));
     }
     if (ReleaseRules.endsRemoteGoal(cluster, node, domains)) {
+      ObjectNode policy = JsonTrees.object().put("synchronous_goal", "node");
+      boolean endsLimit = cluster.goal() == Durability.BOUNDED;
+      if (endsLimit) {
+        policy.put("max_loss_bytes", 0);
+      }
       addStep(
-          "Set synchronous_goal to node, because no standby remains in another "
-              + cluster.goal().place(),
-          () -> api.update(path("policy"), JsonTrees.object().put("synchronous_goal", "node")));
+          "Set synchronous_goal to node%s, because no standby remains in another %s"
+              .formatted(endsLimit ? " and max_loss_bytes to 0" : "", cluster.goal().place()),
+          () -> api.update(path("policy"), policy));
     }
     planHostAccess(List.of(node));
     planHost("Undo setup on ", node, scripts.release(node, false));

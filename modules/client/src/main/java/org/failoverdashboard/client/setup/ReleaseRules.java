@@ -81,7 +81,7 @@ final class ReleaseRules {
     return isSynchronous(cluster) && remainingStandbys(cluster, retired).isEmpty();
   }
 
-  /** Whether the node is the last one that meets the goal region or domain, and others remain. */
+  /** Whether the node is the last one that meets a remote goal, and others remain. */
   static boolean endsRemoteGoal(ClusterLayout cluster, Member retired, FailureDomains domains) {
     Predicate<Member> remote = meetsRemoteGoal(cluster, domains);
     List<Member> remaining = remainingStandbys(cluster, retired);
@@ -105,7 +105,7 @@ final class ReleaseRules {
   private static Predicate<Member> meetsRemoteGoal(ClusterLayout cluster, FailureDomains domains) {
     Function<Member, String> region = it -> cluster.inventoryEntry(it).path("region").asText();
     Function<Member, String> place =
-        cluster.goal() == Durability.DOMAIN ? region.andThen(domains::of) : region;
+        cluster.goal().spansDomains() ? region.andThen(domains::of) : region;
     return it ->
         cluster.goal().isRemote() && !place.apply(it).equals(place.apply(cluster.primary()));
   }

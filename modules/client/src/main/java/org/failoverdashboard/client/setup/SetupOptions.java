@@ -9,10 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.common.text.UnicodeText;
+import org.failoverdashboard.regions.api.policy.LossLimit;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.OtherDomains;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ import picocli.CommandLine.Parameters;
 /** The command line of {@code failover setup}. Each question has an option. */
 public final class SetupOptions {
   enum Durability {
+    BOUNDED,
     DOMAIN,
     REGION,
     NODE,
@@ -31,11 +34,15 @@ public final class SetupOptions {
 
     /** Whether the confirming standby must be in another {@link #place} than the primary. */
     boolean isRemote() {
-      return this == DOMAIN || this == REGION;
+      return spansDomains() || this == REGION;
+    }
+
+    boolean spansDomains() {
+      return this == DOMAIN || this == BOUNDED;
     }
 
     String place() {
-      return this == DOMAIN ? "failure domain" : "region";
+      return spansDomains() ? "failure domain" : "region";
     }
 
     String word() {
@@ -91,7 +98,7 @@ public final class SetupOptions {
       names = "--durability",
       paramLabel = "GOAL",
       description =
-          "domain, region or node: commits survive its loss. async: commits do not wait. keep: no change.")
+          "domain, region or node: commits survive its loss. bounded: commits at local speed, and a lost site loses at most --max-loss-bytes. async: commits do not wait. keep: no change.")
   @Nullable Durability durability;
 
   @Option(
@@ -103,7 +110,7 @@ public final class SetupOptions {
   @Option(
       names = "--max-loss-bytes",
       paramLabel = "N",
-      description = "With async: the WAL that a failover may lose. Default: 16 MiB.")
+      description = "With bounded or async: the WAL that a failover may lose. Default: 16 MiB.")
   @Nullable Long maxLossBytes;
 
   @Option(
@@ -186,9 +193,11 @@ public final class SetupOptions {
   }
 
   void validate() {
-    if (maxLossBytes != null && (maxLossBytes < 1 || durability != Durability.ASYNC)) {
+    if (maxLossBytes != null && durability == Durability.BOUNDED) {
+      lossLimit(0);
+    } else if (maxLossBytes != null && (maxLossBytes < 1 || durability != Durability.ASYNC)) {
       throw ClientException.usage(
-          "--max-loss-bytes needs --durability async and a number above 0.");
+          "--max-loss-bytes needs --durability bounded or async, and a number above 0.");
     }
     if (!user.matches("[a-z_][a-z0-9_]{0,62}")) {
       throw ClientException.usage(
@@ -206,6 +215,26 @@ public final class SetupOptions {
                 + ".");
       }
     }
+  }
+
+  /**
+   * Returns the limit for the goal {@code bounded}.
+   *
+   * @param storedBytes the policy's {@code max_loss_bytes}
+   */
+  long lossLimit(long storedBytes) {
+    long limitBytes = maxLossOr(storedBytes);
+    LossLimit.violation(limitBytes)
+        .ifPresent(reason -> {
+          throw ClientException.usage("--max-loss-bytes " + reason + ".");
+        });
+    return limitBytes;
+  }
+
+  /** Returns the option, or else the policy's value, or else the default. */
+  long maxLossOr(long storedBytes) {
+    return Objects.requireNonNullElse(
+        maxLossBytes, storedBytes > 0 ? storedBytes : LossLimit.DEFAULT_BYTES);
   }
 
   List<String> passwords() {

@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -30,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares the hosts and the inventory with a protected cluster, and lists the missing steps. */
 public final class SetupPlanner {
-  private static final long DEFAULT_MAX_LOSS_BYTES = 16L << 20;
-
   private final ApiClient api;
   private final SetupOptions options;
   private final SetupQuestions questions;
@@ -97,7 +94,7 @@ public final class SetupPlanner {
             : null;
     boolean onApproval =
         otherDomains == null ? sites.needsApproval() : otherDomains == OtherDomains.MANUAL;
-    Durability durability = questions.askDurability(cluster);
+    Durability durability = questions.askDurability(sites);
     HostConfiguration configuration =
         new HostConfiguration(
             cluster,
@@ -361,9 +358,7 @@ public final class SetupPlanner {
       details.add("Retain " + UnitFormat.bytes(retentionBytes) + " of WAL on each node");
     }
     long currentMaxLoss = currentPolicy.path("max_loss_bytes").asLong();
-    long desiredMaxLoss =
-        Objects.requireNonNullElse(
-            options.maxLossBytes, currentMaxLoss > 0 ? currentMaxLoss : DEFAULT_MAX_LOSS_BYTES);
+    long desiredMaxLoss = options.maxLossOr(currentMaxLoss);
     if (durability == Durability.ASYNC && desiredMaxLoss != currentMaxLoss) {
       policy.put("max_loss_bytes", desiredMaxLoss);
       details.add("Let a failover lose up to " + UnitFormat.bytes(desiredMaxLoss) + " of WAL");
@@ -440,7 +435,10 @@ public final class SetupPlanner {
           "Synchronous replication needs a standby, and none is streaming. Omit --durability, then add one with --standby-of.");
     }
     NoStandbyAction requestedAction = options.onNoStandby;
+    long storedLimit = policy.path("max_loss_bytes").asLong();
+    Long limit = durability == Durability.BOUNDED ? options.lossLimit(storedLimit) : null;
     if (durability == cluster.goal()
+        && (limit == null || limit == storedLimit)
         && (requestedAction == null
             || requestedAction.word().equals(policy.path("on_no_standby").asText()))) {
       return;
@@ -450,14 +448,23 @@ public final class SetupPlanner {
       warnings.add(
           "With one standby and --on-no-standby block, a promoted node cannot commit. The cluster will be 'not ready' with an open alert, and switchovers are refused. Use continue, or add a standby.");
     }
-    addStep(
-        "Make commits wait for a standby"
-            + (durability.isRemote() ? " in another " + durability.place() : "")
-            + (action == null ? "" : "; without one, they " + action.word())
-            + (action == NoStandbyAction.CONTINUE && durability.isRemote()
-                ? " in one " + durability.place()
-                : ""),
-        () -> registration.enableSynchronousReplication(durability.word(), action));
+    steps.add(
+        new PlanStep(
+            "Make commits wait for a standby"
+                + (durability.isRemote() ? " in another " + durability.place() : "")
+                + (limit == null
+                    ? ""
+                    : " only if it lacks more than " + UnitFormat.bytes(limit) + " of WAL")
+                + (action == null ? "" : "; without one, they " + action.word())
+                + (action == NoStandbyAction.CONTINUE && durability.isRemote()
+                    ? " in one " + durability.place()
+                    : ""),
+            limit != null
+                ? sites.describeLossLimit(limit)
+                : cluster.goal() == Durability.BOUNDED
+                    ? List.of("End the loss limit, and set max_loss_bytes to 0")
+                    : List.of(),
+            () -> registration.enableSynchronousReplication(durability.word(), action, limit)));
   }
 
   private void addJob(String title, Runnable job) {

@@ -13,6 +13,8 @@ import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.client.Terminal;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.client.setup.SetupOptions.Durability;
+import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.regions.api.policy.LossLimit;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.OtherDomains;
 import org.jspecify.annotations.Nullable;
@@ -134,7 +136,8 @@ record SetupQuestions(SetupOptions options, Terminal terminal, boolean attended)
             "manual|automatic"));
   }
 
-  Durability askDurability(ClusterLayout cluster) {
+  Durability askDurability(Sites sites) {
+    ClusterLayout cluster = sites.cluster();
     if (options.durability != null) {
       return options.durability;
     }
@@ -145,17 +148,22 @@ record SetupQuestions(SetupOptions options, Terminal terminal, boolean attended)
         || cluster.hasOwnStandbyNames()) {
       return Durability.KEEP;
     }
+    boolean severalSites = sites.count(Durability.BOUNDED) > 1;
+    String bounded =
+        "  bounded Commits keep their local speed, and the loss of a site loses at most %s of WAL.\n"
+            .formatted(UnitFormat.bytes(LossLimit.DEFAULT_BYTES));
     return Durability.valueOf(
         askChoice(
             """
               domain  Commits wait for a standby in another failure domain, and survive the loss of a site.
               region  Commits wait for a standby in another region, and survive the loss of a region.
-              node    Commits wait for the nearest standby, and survive the loss of a host.
+            %s  node    Commits wait for the nearest standby, and survive the loss of a host.
               async   Commits do not wait. A failover can lose some, and a lost host needs an operator.
             Durability goal\
-            """,
+            """
+                .formatted(severalSites ? bounded : ""),
             "--durability",
-            "domain|region|node|async"));
+            severalSites ? "domain|region|bounded|node|async" : "domain|region|node|async"));
   }
 
   /**

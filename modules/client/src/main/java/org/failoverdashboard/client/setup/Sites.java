@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.client.setup.SetupOptions.Durability;
+import org.failoverdashboard.common.text.UnitFormat;
 
 /** Where a cluster's promotable nodes are, and what that means for commits and failovers. */
 record Sites(ClusterLayout cluster, Map<String, String> regionsByNode, FailureDomains domains) {
@@ -26,9 +27,9 @@ record Sites(ClusterLayout cluster, Map<String, String> regionsByNode, FailureDo
     return distantStandbys().size() == 1;
   }
 
-  /** Returns the number of failure domains for the goal {@code domain}, and else of regions. */
+  /** Returns the number of failure domains for a goal that spans them, and else of regions. */
   long count(Durability goal) {
-    return count(goal == Durability.DOMAIN ? this::domain : this::region);
+    return count(goal.spansDomains() ? this::domain : this::region);
   }
 
   private long count(Function<Member, String> place) {
@@ -84,6 +85,9 @@ record Sites(ClusterLayout cluster, Map<String, String> regionsByNode, FailureDo
       case KEEP ->
           "Your synchronous_standby_names decides which commits survive the loss of a site";
       case ASYNC -> "Commits do not wait for a standby, so any failover can lose the latest ones";
+      case BOUNDED ->
+          "Commits keep their local speed, and the loss of %s loses at most max_loss_bytes of WAL"
+              .formatted(home());
       case NODE, REGION, DOMAIN ->
           goal != Durability.DOMAIN && confirmedAtHome
               ? "Commits keep their local speed, so the loss of %s can lose the latest ones. With --durability domain, they wait for another site"
@@ -91,6 +95,19 @@ record Sites(ClusterLayout cluster, Map<String, String> regionsByNode, FailureDo
               : "Each commit waits for another site, which adds a round trip. Those commits survive the loss of "
                   + home();
     };
+  }
+
+  /** Returns the consequences of the goal {@code bounded}. */
+  List<String> describeLossLimit(long limitBytes) {
+    String limit = UnitFormat.bytes(limitBytes);
+    return List.of(
+        localStandbys().findAny().isPresent()
+            ? "The loss of the primary alone loses no commit. The loss of %s loses at most %s"
+                .formatted(home(), limit)
+            : "%s has no standby, so even the loss of the primary alone can lose up to %s"
+                .formatted(home(), limit),
+        "Local speed needs an instance in %s, which receives all WAL and stores none. Without one, each commit waits for another site"
+            .formatted(home()));
   }
 
   private static String alternatives(List<Member> members) {

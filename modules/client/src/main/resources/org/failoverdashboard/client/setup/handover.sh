@@ -49,12 +49,12 @@ inspect() {
     { grep -v '^patroni_' <<<"$output" || echo 'no response'; } | tail -n 1 | facts store_error
   fi
   grep '^patroni_' <<<"$output" || true
-  sql -v "position=${position:-0/0}" -v "config=$config" <<'SQL'
+  sql -v "position=${position:-0/0}" -v "config=$config" -v 'gate=^failover-dashboard: gate ' <<'SQL'
 SELECT 'system_identifier', system_identifier FROM pg_control_system();
 SELECT 'patroni_list', setting FROM pg_file_settings WHERE name = 'synchronous_standby_names' AND sourcefile = :'config' AND setting <> '';
-SELECT 'streaming_standby', application_name FROM pg_stat_replication WHERE state = 'streaming';
-SELECT 'sync_standby', application_name FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum');
-SELECT 'caught_up', application_name FROM pg_stat_replication WHERE flush_lsn >= :'position';
+SELECT 'streaming_standby', application_name FROM pg_stat_replication WHERE state = 'streaming' AND application_name !~ :'gate';
+SELECT 'sync_standby', application_name FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum') AND application_name !~ :'gate';
+SELECT 'caught_up', application_name FROM pg_stat_replication WHERE flush_lsn >= :'position' AND application_name !~ :'gate';
 SQL
 }
 

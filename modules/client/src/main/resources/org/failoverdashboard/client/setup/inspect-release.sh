@@ -7,11 +7,12 @@ inspect_running_server() {
   sql <<'SQL' || cannot_query
 SELECT 'in_recovery', pg_is_in_recovery();
 SELECT 'streaming', true FROM pg_stat_wal_receiver WHERE status = 'streaming';
-SELECT 'replication_user', usename FROM pg_stat_replication WHERE usename !~ '[[:cntrl:]]' AND state <> 'startup';
+SELECT 'replication_user', usename FROM pg_stat_replication WHERE usename !~ '[[:cntrl:]]' AND state <> 'startup'
+   AND application_name !~ '^failover-dashboard: gate ';
 SELECT 'monitored', true FROM pg_stat_activity WHERE application_name = 'failover-dashboard' AND usename IS NOT NULL;
 SELECT 'manager', application_name FROM pg_stat_activity
  WHERE application_name ~ '^Patroni' AND usesysid IN (SELECT oid FROM pg_roles WHERE rolsuper);
-SELECT 'active_slot', slot_name FROM pg_replication_slots WHERE active;
+SELECT 'active_slot', slot_name FROM pg_replication_slots WHERE active AND NOT temporary;
 SELECT 'hba_error', format('line %s: %s', line_number, error) FROM pg_hba_file_rules WHERE error IS NOT NULL;
 SQL
 }

@@ -10,7 +10,7 @@ inspect_running_server() {
 SELECT 'server', pg_is_in_recovery(), system_identifier, extract(epoch FROM pg_postmaster_start_time()) FROM pg_control_system();
 SELECT 'sender', sender_host, sender_port FROM pg_stat_wal_receiver WHERE sender_host !~ '^/';
 SELECT 'standby', application_name, host(client_addr) FROM pg_stat_replication
- WHERE state IN ('streaming', 'catchup') AND (write_lsn IS NULL OR replay_lsn IS NOT NULL)
+ WHERE state IN ('streaming', 'catchup') AND (write_lsn IS NULL OR replay_lsn IS NOT NULL) AND application_name !~ '^failover-dashboard: gate '
    AND pid NOT IN (SELECT coalesce(active_pid, 0) FROM pg_replication_slots WHERE slot_type = 'logical')
  ORDER BY application_name, client_addr;
 SELECT 'role', rolname, rolpassword, rolsuper, shobj_description(oid, 'pg_authid') = 'Created by failover setup' FROM pg_authid

@@ -265,7 +265,7 @@ main() {
   reset_setting wal_keep_size '[0-9]+B'
   reset_setting max_slot_wal_keep_size '[0-9]+B'
   reset_setting synchronized_standby_slots '[a-z0-9_, ]* '
-  reset_setting synchronous_standby_names 'ANY 1 \(("[^"]+", )*"failover-dashboard: managed"\)'
+  reset_setting synchronous_standby_names 'ANY [12] \(("[^"]+", )*"failover-dashboard: managed"\)'
   reload_if_requested
   release_host_access
   release_rejoin_state

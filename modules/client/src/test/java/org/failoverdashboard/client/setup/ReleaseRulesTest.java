@@ -43,6 +43,8 @@ class ReleaseRulesTest {
   @ParameterizedTest
   @CsvSource({
     "domain, rack1 rack2 dc2, true",
+    "bounded, rack1 rack2 dc2, true",
+    "bounded, rack1 dc3 dc2, false",
     "region, rack1 rack2 dc2, false",
     "region, rack1 rack1 dc2, true",
     "domain, rack1 dc3 dc2, false",

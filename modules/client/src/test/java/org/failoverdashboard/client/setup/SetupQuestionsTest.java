@@ -37,6 +37,7 @@ class SetupQuestionsTest {
     "NODE, dc1 dc1, false, the only standby",
     "REGION, dc1 dc1 dc2, false, the other region",
     "DOMAIN, rack1 rack2 dc2, false, the other failure domain",
+    "BOUNDED, rack1 rack2 dc2, false, the other failure domain",
     "NODE, dc1 dc1 dc2, true, The other site has one node"
   })
   void asksAboutBlockingOnlyIfOneFailureLeavesTheGoalUnmet(
@@ -46,6 +47,39 @@ class SetupQuestionsTest {
 
     assertThat(action).isEqualTo(question == null ? null : NoStandbyAction.CONTINUE);
     assertThat(printed.toString(UTF_8)).contains(question == null ? "" : question);
+  }
+
+  @Test
+  void offersALossLimitOnlyAcrossSites() {
+    assertThat(questions(true, "node").askDurability(TestSites.of("rack1 rack1 rack2")))
+        .isEqualTo(Durability.NODE);
+    assertThat(printed.toString(UTF_8)).doesNotContain("bounded");
+
+    assertThat(questions(true, "bounded").askDurability(TestSites.of("dc1 dc1 dc2")))
+        .isEqualTo(Durability.BOUNDED);
+    assertThat(printed.toString(UTF_8)).contains("\n  bounded Commits", "16.0 MB of WAL.\n  node ");
+    assertThatThrownBy(() ->
+            questions(false, "")
+                .askNoStandbyAction(Durability.BOUNDED, TestSites.of("rack1 rack2"), false))
+        .hasMessageContaining("needs a promotable standby in another failure domain");
+  }
+
+  @Test
+  void lossLimitComesFromTheOptionThePolicyOrTheDefault() {
+    options.durability = Durability.BOUNDED;
+    assertThat(options.lossLimit(0)).isEqualTo(16 << 20);
+    assertThat(options.lossLimit(1 << 20)).isEqualTo(1 << 20);
+    assertThatThrownBy(() -> options.lossLimit(1)).hasMessageContaining("at least 65536");
+
+    options.maxLossBytes = 65_536L;
+    options.validate();
+    assertThat(options.lossLimit(1 << 20)).isEqualTo(65_536);
+
+    options.maxLossBytes = 65_535L;
+    assertThatThrownBy(options::validate).hasMessageContaining("at least 65536");
+    options.durability = Durability.DOMAIN;
+    assertThatThrownBy(options::validate)
+        .hasMessageContaining("needs --durability bounded or async");
   }
 
   @Test

@@ -38,10 +38,22 @@ class SitesTest {
           rack1 rack2 dc2 | REGION | the loss of dc1 can lose the latest ones
           dc1 dc1 dc2     | REGION | Those commits survive the loss of dc1
           rack1 rack2 dc2 | DOMAIN | Those commits survive the loss of dc1
+          dc1 dc1 dc2     | BOUNDED | the loss of dc1 loses at most max_loss_bytes
           dc1 dc1 dc2     | ASYNC  | any failover can lose the latest ones
           dc1 dc1 dc2     | KEEP   | Your synchronous_standby_names decides
           """)
   void statesTheConsequencesOfApproval(String nodes, Durability goal, String consequence) {
     assertThat(TestSites.of(nodes).describeApproval(goal)).anyMatch(it -> it.contains(consequence));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rack1 rack2 dc2, The loss of dc1 loses at most 4.0 MB",
+    "dc1 dc2, the loss of the primary alone can lose up to 4.0 MB",
+    "dc1 dc1:never dc2, dc1 has no standby"
+  })
+  void statesTheConsequencesOfALossLimit(String nodes, String consequence) {
+    assertThat(TestSites.of(nodes).describeLossLimit(4 << 20))
+        .anyMatch(it -> it.contains(consequence));
   }
 }
