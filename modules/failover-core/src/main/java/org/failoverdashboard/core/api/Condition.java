@@ -102,6 +102,8 @@ public interface Condition {
     REDUCES_SERVICE,
     MISROUTES_CLIENTS,
     LOCKS_OUT_CLIENTS,
+    /** Explains why the lease gate is absent. */
+    KEEPS_GATE_OUT,
     /** Backups may not be recoverable to the present. */
     BREAKS_ARCHIVE,
     /** The node's last rejoin failed, which explains why it is unavailable. */

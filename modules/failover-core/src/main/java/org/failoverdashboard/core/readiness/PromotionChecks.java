@@ -131,7 +131,7 @@ public final class PromotionChecks {
               .given(it ->
                   it.refusalReason().isEmpty()
                       && it.managesStandbys()
-                      && it.cluster().policy().maxLossBytes() == 0)
+                      && it.cluster().policy().estimatedLossLimit() == 0)
               .onStandbys((context, it) ->
                   it.hitIf(it.has(Kind.RECEIVER) && confirmsWithoutPromotion(context, it)))
               .texts(

@@ -3,7 +3,6 @@ package org.failoverdashboard.core.readiness;
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.check;
-import static org.failoverdashboard.core.readiness.SynchronousCommitFindings.restoreSynchronousCommitSql;
 
 import java.util.List;
 import java.util.Set;
@@ -94,11 +93,8 @@ final class ProtectionChecks {
                   "If synchronous replication was suspended (commit-alone), enable it again. Enough standbys are streaming.")
               .sql("ALTER SYSTEM SET synchronous_standby_names = '{value}'" + RELOAD_SQL),
           check("does-not-wait", WORTH_KNOWING)
-              .given(ReadinessContext::isSynchronous)
-              .onPrimary((context, server) ->
-                  context
-                      .commitExemptions()
-                      .map(it -> Hit.onServer(server, it, restoreSynchronousCommitSql(it))))
+              .given(it -> it.isSynchronous() && !it.hasGate())
+              .onPrimary(SynchronousCommitFindings::findExemptions)
               .texts(
                   "commits wait for standbys, but not those of a role, a database or a subscription",
                   "Commits of {name} on {node} do not wait for a standby to flush them, so a failover may lose them.",

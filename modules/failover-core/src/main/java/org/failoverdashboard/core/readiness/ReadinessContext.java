@@ -140,6 +140,11 @@ record ReadinessContext(
         : 0;
   }
 
+  /** Whether the primary's commits wait for a list that includes the lease gate. */
+  boolean hasGate() {
+    return isSynchronous() && primary().flatMap(SynchronousCommitFindings::gatedList).isPresent();
+  }
+
   boolean isSynchronous() {
     return primary().filter(server -> requiredStandbyCount(server) > 0).isPresent();
   }

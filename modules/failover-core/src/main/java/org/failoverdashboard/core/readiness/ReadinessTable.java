@@ -53,6 +53,7 @@ public final class ReadinessTable {
               SettingChecks.CHECKS,
               ProtectionChecks.CHECKS,
               RegionChecks.CHECKS,
+              GateChecks.CHECKS,
               SynchronizedSlotChecks.CHECKS,
               HookChecks.CHECKS,
               ArchiveChecks.CHECKS,

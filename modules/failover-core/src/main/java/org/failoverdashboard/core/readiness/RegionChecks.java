@@ -7,6 +7,7 @@ import static org.failoverdashboard.core.readiness.ReadinessCheck.check;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.Condition.Trait;
 import org.failoverdashboard.core.api.DecisionSnapshot;
@@ -143,8 +144,12 @@ final class RegionChecks {
             return Stream.of(Hit.onServer(primary, "a standby that has caught up", "it"));
           }
           List<String> eligibleStandbys = cluster.eligibleStandbys(primary.node());
-          return SynchronousCommitFindings.synchronousSetting(primary).names().stream()
-                  .allMatch(eligibleStandbys::contains)
+          List<String> listedNames =
+              SynchronousCommitFindings.gatedList(primary)
+                  .filter(_ -> cluster.policy().enforcesLossLimit())
+                  .map(GatedList::distant)
+                  .orElse(SynchronousCommitFindings.synchronousSetting(primary).names());
+          return eligibleStandbys.containsAll(listedNames)
               ? Stream.empty()
               : Stream.of(
                   Hit.onServer(

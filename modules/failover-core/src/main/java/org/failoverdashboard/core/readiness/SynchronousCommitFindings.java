@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
@@ -49,7 +50,22 @@ final class SynchronousCommitFindings {
     boolean fenced = FencingStandbyNames.isFencingValue(standbyNames);
     return primary.hitIf(
         waitsForStandbys(primary) && !fenced && streamingCount < setting.needed(),
-        "%d standby(s), with %d streaming".formatted(setting.needed(), streamingCount));
+        gatedList(primary)
+            .map(it ->
+                "%d of %s and the lease gate, with %d connected"
+                    .formatted(setting.needed(), String.join(", ", it.standbys()), streamingCount))
+            .orElse(
+                "%d standby(s), with %d streaming".formatted(setting.needed(), streamingCount)));
+  }
+
+  static Stream<Hit> findExemptions(ReadinessContext context, ServerInspection primary) {
+    return context
+        .commitExemptions()
+        .map(it -> Hit.onServer(primary, it, restoreSynchronousCommitSql(it)));
+  }
+
+  static Optional<GatedList> gatedList(ServerInspection server) {
+    return GatedList.parse(FencingStandbyNames.withoutFence(server.setting(STANDBY_NAMES_SETTING)));
   }
 
   /** Whether commits wait for standbys at all, where some are named. */
@@ -133,7 +149,8 @@ final class SynchronousCommitFindings {
    */
   static Optional<String> describeWeakerProtection(
       ReadinessContext context, ServerInspection primary, ServerInspection standby) {
-    int requiredCount = ReadinessContext.requiredStandbyCount(primary);
+    // A gated list guarantees one standby, as the plain list of a new primary does.
+    int requiredCount = context.hasGate() ? 1 : ReadinessContext.requiredStandbyCount(primary);
     if (requiredCount == 0) {
       return Optional.empty();
     }

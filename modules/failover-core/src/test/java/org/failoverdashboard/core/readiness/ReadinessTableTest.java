@@ -87,6 +87,24 @@ class ReadinessTableTest {
 
   private static Stream<Case> cases() {
     return Stream.of(
+        new Case(
+            _ -> GateChecksTest.withGate("ROLE batch"),
+            "loss-limit-bypassed alpha",
+            "silence-waits",
+            "region-blocks-commits",
+            "region-prevents-failover"),
+        new Case(
+            _ -> GateChecksTest.withoutGate().lacksPrivileges("keep-slots"),
+            "gate-lacks-privilege alpha",
+            "region-blocks-commits"),
+        new Case(
+            _ -> GateChecksTest.withoutGate().set("alpha", "max_replication_slots", "0"),
+            "gate-lacks-capacity alpha",
+            "region-blocks-commits"),
+        new Case(
+            _ -> GateChecksTest.withDistantInstance(GateChecksTest.withoutGate()),
+            "gate-lacks-instance alpha",
+            "region-blocks-commits"),
         new Case(it -> it.hostFails(HostCheck.Subject.ACCESS, ""), "host-access beta"),
         new Case(it -> it.hostFails(HostCheck.Subject.SCRIPT, ""), "host-script beta"),
         new Case(
