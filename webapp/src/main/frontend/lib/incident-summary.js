@@ -71,11 +71,12 @@ export function takeover(events) {
 export const replayWait = ({ waiting, waited_ms: waited, backlog_bytes: backlog }) => `About ${duration(waited)}${waiting ? " so far" : ""}, for a backlog of at least ${bytes(backlog)}.`;
 
 /** @param reports the lost-transactions reports of the former primaries */
-export function loss({ new_primary: promoted, rpo_bytes: missing, loss_excluded: excluded, loss_unverified: unverified, loss_unreviewed: due, loss_review: review }, reports) {
+export function loss({ new_primary: promoted, rpo_bytes: missing, loss_excluded: excluded, loss_unverified: unverified, loss_unreviewed: due, loss_review: review, loss_limit_bytes: limit }, reports) {
   if (unverified) return "Not yet ruled out. The former primary may have kept running, and its WAL has not been inspected.";
   const counted = reports.filter((report) => !report.loss_excluded);
   if (counted.length > 0) return counted.map(({ summary, node }) => `${summary} on ${node}.`).join(" ");
   if (!promoted) return "None. No standby was promoted.";
+  if (excluded === false && limit) return `Not counted. At most ${bytes(limit)} of acknowledged WAL is lost.`;
   if (missing > 0) return `Not counted. ${promoted} lacked at least ${bytes(missing)} of WAL.`;
   if (excluded === false || due || review) return "Unknown. A loss cannot be ruled out.";
   return missing === 0 ? "None." : "Not recorded.";

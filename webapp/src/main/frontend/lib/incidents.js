@@ -39,9 +39,10 @@ const MAX_REPORT_AGE_MS = 75_000;
 export const replayProgress = ({ replay_wait: wait }, now) => (wait?.waiting && now - Date.parse(wait.reported_at) < MAX_REPORT_AGE_MS ? wait.reason : null);
 
 /** Formats the data loss. Zero is shown only if loss was ruled out. */
-export function rpo({ new_primary: to, rpo_bytes: lost, loss_excluded: excluded, loss_unverified: unverified, lost_transactions: transactions }) {
+export function rpo({ new_primary: to, rpo_bytes: lost, loss_excluded: excluded, loss_unverified: unverified, lost_transactions: transactions, loss_limit_bytes: limit }) {
   if (unverified) return "loss not yet ruled out";
   if (transactions > 0) return `at least ${plural(transactions, "transaction")}`;
+  if (excluded === false && limit) return `at most ${bytes(limit)}`;
   if (excluded === false) return lost > 0 ? `at least ${bytes(lost)}` : "loss possible";
   return lost === null && to !== null ? "unknown" : bytes(lost);
 }

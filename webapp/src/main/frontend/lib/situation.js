@@ -157,13 +157,13 @@ function notReady({ verdict, findings }, unhealthy) {
   return { key: "not-ready", advice: stated?.remedy, action: (stated && fixFor(stated)) ?? SHOW_CHECKS };
 }
 
-function dataLoss([{ id, old_primary: from, new_primary: to, rpo_bytes: lost, lost_transactions: transactions }, ...earlier]) {
+function dataLoss([{ id, old_primary: from, new_primary: to, rpo_bytes: lost, lost_transactions: transactions, loss_limit_bytes: limit }, ...earlier]) {
   const amount = transactions > 0 ? plural(transactions, "transaction") : lost > 0 && `${bytes(lost)} of WAL`;
   const effect = amount ? `lost at least ${amount}` : "may have lost acknowledged commits";
   return {
     key: "data-loss",
     look: { word: amount ? "Data lost" : "Possible data loss", icon: "warning", tone: "failed" },
-    cause: `The failover from ${from} to ${to} ${effect}.${earlier.length > 0 ? ` Earlier losses to review: ${earlier.length}.` : ""}`,
+    cause: `The failover from ${from} to ${to} ${effect}.${limit ? ` At most ${bytes(limit)} of acknowledged WAL is lost.` : ""}${earlier.length > 0 ? ` Earlier losses to review: ${earlier.length}.` : ""}`,
     advice: "Check the lost transactions, and record your review.",
     action: { incident: id, word: "Review data loss" },
   };

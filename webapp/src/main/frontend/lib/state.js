@@ -51,7 +51,7 @@ export function after(state, message) {
     case "event":
       return told(message.event) ? { ...next, events: newest(state.events, message.event).slice(0, EVENTS) } : next;
     case "numbers":
-      return { ...next, clusters: renumbered(state.clusters, message.nodes) };
+      return { ...next, clusters: renumbered(state.clusters, message) };
     case "observers":
       return { ...next, observers: message.observers.map((head) => ({ ...NOTHING_SEEN, ...observerCalled(state, head.name), ...heard(head, message.at) })) };
     case "sees":
@@ -80,11 +80,11 @@ function replaced(list, item) {
 }
 
 /** Copies only the clusters whose node metrics changed. */
-function renumbered(clusters, nodes) {
+function renumbered(clusters, { nodes, gates = {} }) {
   const told = new Map(nodes.map((node) => [node.id, node]));
   return clusters.map((cluster) => {
     if (!cluster.nodes?.some(({ id }) => told.has(id))) return cluster;
-    return { ...cluster, nodes: cluster.nodes.map((node) => (told.has(node.id) ? { ...node, ...NO_NUMBERS, ...told.get(node.id) } : node)) };
+    return { ...cluster, ...(gates[cluster.id] && { gate: gates[cluster.id] }), nodes: cluster.nodes.map((node) => (told.has(node.id) ? { ...node, ...NO_NUMBERS, ...told.get(node.id) } : node)) };
   });
 }
 

@@ -18,6 +18,7 @@ import { watchDependents } from "../parts/dependents.js";
 import { clusterActions, nodeActions, startDialogs } from "../parts/cluster-actions.js";
 import { coverage } from "../parts/coverage.js";
 import { feed } from "../parts/feed.js";
+import { gateDetails } from "../parts/gate.js";
 import { incidentList } from "../parts/incident-list.js";
 import { Jobs } from "../parts/jobs.js";
 import { observers } from "../parts/observers.js";
@@ -55,6 +56,7 @@ const TABS = {
       show(place("topology"), topology(cluster, past ? null : now, { definition, actions: nodeActions }));
       if (!isFrozen()) show(place("alerts"), alertsOf(name, now));
       if (past) return;
+      show(place("gate"), gateDetails(cluster));
       appointments.draw(state, now);
       jobs.draw(cluster, state.events, now);
       const { item, error, ageMs } = assessment.current(cluster, isFrozen());

@@ -25,11 +25,12 @@ export function lossReview(incident, now) {
 const completed = ({ by, at, note }, now) =>
   h("blockquote", { class: "note" }, h("p", null, note), h("footer", { class: "quiet" }, `Reviewed by ${by.name}, `, time(at, now, true)));
 
-const pending = ({ new_primary: primary, rpo_bytes: missing, lost_transactions: transactions }) =>
+const pending = ({ new_primary: primary, rpo_bytes: missing, lost_transactions: transactions, loss_limit_bytes: limit }) =>
   h("p", null,
     h("b", null, "Acknowledged commits may have been lost. "),
     transactions > 0 ? `${primary} lacks at least ${plural(transactions, "transaction")} of the former primary. `
       : missing > 0 ? `${primary} lacked at least ${bytes(missing)} of WAL when it was promoted. ` : `It could not be verified that ${primary} had all of them when it was promoted. `,
+    limit > 0 && `The lease gate kept the loss within ${bytes(limit)} of WAL. `,
     place("lost").hidden ? "Check your application's latest writes. " : ["Check the ", h("a", { href: "#lost" }, "lost transactions"), ". "],
     !mayAct() && "An operator or admin must review the loss.");
 

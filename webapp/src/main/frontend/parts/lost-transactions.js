@@ -27,7 +27,7 @@ export function lostTransactions(incident, events, onLoaded) {
   ask(`/incidents/${incident.id}/lost-transactions`).then(
     ({ items }) => items.length
       ? present(true, items.map((each) => report(incident, each)), items)
-      : present(incident.rpo_bytes > 0, h("p", { class: "quiet" }, "No report is available. It is created when the rejoin command runs rejoin.sh on the former primary.")),
+      : present(incident.rpo_bytes > 0 || (incident.loss_limit_bytes > 0 && !incident.loss_excluded), h("p", { class: "quiet" }, "No report is available. It is created when the rejoin command runs rejoin.sh on the former primary.")),
     (error) => present(true, h("p", null, `Cannot load the report. ${error.message}`)),
   );
   return loaded;

@@ -187,14 +187,14 @@ export function foresight({ clusters, arriving, without_standby: bare, writes_wa
   );
 }
 
-const expected = ({ cluster, target, target_region: region, estimate, blocked_by: why, bytes_at_risk: atRisk, loss_excluded: excluded }) =>
+const expected = ({ cluster, target, target_region: region, estimate, blocked_by: why, bytes_at_risk: atRisk, loss_excluded: excluded, loss_limit_bytes: limit }) =>
   h(
     "tr",
     { "data-cluster": cluster, "data-blocked": String(why !== null) },
     h("th", { scope: "row" }, cluster),
     h("td", { "data-label": "New primary", "data-wide": true, class: "wraps" }, why === null ? `${target} (${region})` : h("span", null, badge({ word: "Blocked", icon: "rejecting", tone: "warning" }), ` ${why}`)),
     h("td", { "data-label": "Outage", title: estimate.reason }, why !== null ? "–" : estimate.duration_ms === null ? "unknown" : duration(estimate.duration_ms)),
-    h("td", { "data-label": "Data at risk" }, rpo({ new_primary: target, rpo_bytes: atRisk, loss_excluded: excluded })),
+    h("td", { "data-label": "Data at risk" }, rpo({ new_primary: target, rpo_bytes: atRisk, loss_excluded: excluded, loss_limit_bytes: limit })),
   );
 
 const table = (label, columns, rows) =>

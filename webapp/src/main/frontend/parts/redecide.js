@@ -91,7 +91,7 @@ const row = ({ at, differs, decided, otherwise, seen, otherwise_seen: otherwiseS
     h("th", { scope: "row", "data-label": "Time" }, h("time", { datetime: at, title: utc(at) }, clock(at, true))),
     h("td", { "data-label": "Actual decision", "data-wide": true }, decision(decided, seen)),
     h("td", { "data-label": "With this policy", "data-wide": true }, differs ? decision(otherwise, otherwiseSeen) : "same"),
-    h("td", { "data-label": "Data at risk", title: otherwise.loss ?? "" }, lost(otherwise.bytes_at_risk, otherwise.loss_excluded)));
+    h("td", { "data-label": "Data at risk", title: otherwise.loss ?? "" }, lost(otherwise.bytes_at_risk, otherwise.loss_excluded, otherwise.loss_limit_bytes)));
 
 const decision = ({ rule, reason, would_promote: node, outcome }, { kind }) => h("div", null,
   badge(diagnosisLook(kind)), " ", h("code", null, rule), outcome === "FAIL_OVER" && [" ", h("b", null, `promotes ${node}`)], h("span", { class: "quiet" }, ` ${reason}`));

@@ -84,14 +84,15 @@ export function explained({ decision, estimate, why_first: why, acts_in_ms: acts
 const headline = ({ would_promote: node }) => h("b", null, node ? `Best candidate: ${node}` : "No standby can be promoted");
 
 /** Nothing known to be missing is no proof that nothing is. */
-export function lost(atRisk, excluded) {
+export function lost(atRisk, excluded, limit) {
   if (atRisk === null) return "–";
+  if (limit) return `at most ${bytes(limit)}`;
   if (atRisk > 0) return `${bytes(atRisk)} or more`;
   return excluded === false ? "loss possible" : bytes(0);
 }
 
-const risk = ({ bytes_at_risk: atRisk, loss_excluded: excluded, loss }) =>
-  h("div", { title: loss }, h("dt", null, "Data at risk"), (atRisk !== 0 || excluded === false) && h("dd", { class: atRisk === null ? null : "doubt" }, lost(atRisk, excluded)), loss && h("dd", { class: "quiet" }, loss));
+const risk = ({ bytes_at_risk: atRisk, loss_excluded: excluded, loss_limit_bytes: limit, loss }) =>
+  h("div", { title: loss }, h("dt", null, "Data at risk"), (atRisk !== 0 || excluded === false) && h("dd", { class: atRisk === null ? null : "doubt" }, lost(atRisk, excluded, limit)), loss && h("dd", { class: "quiet" }, loss));
 
 const takes = ({ duration_ms: ms, reason }) =>
   h("div", null, h("dt", null, "Estimated duration"), h("dd", null, ms === null ? "unknown" : duration(ms)), h("dd", { class: "quiet" }, reason));
@@ -165,6 +166,6 @@ const row = ({ cluster, loses_primary: primary, decision, promotion, acts_in_ms:
     h("td", { "data-label": "Loses" }, primary ? "its primary" : "a standby"),
     h("td", { "data-label": "Outcome", "data-wide": true, title: waits ?? decision.reason }, badge(PROMOTIONS[promotion] ?? (blocker && !stuck ? MANAGED : outcomeLook(decision, actsIn))), waits && [" ", badge({ word: "Writes blocked", icon: "rejecting", tone: "warning" })]),
     h("td", { "data-label": "Promoted", "data-wide": true }, decision.would_promote ?? "none"),
-    h("td", { "data-label": "Data at risk", title: decision.loss ?? "" }, lost(decision.bytes_at_risk, decision.loss_excluded)),
+    h("td", { "data-label": "Data at risk", title: decision.loss ?? "" }, lost(decision.bytes_at_risk, decision.loss_excluded, decision.loss_limit_bytes)),
     h("td", { "data-label": "Blocked by", "data-wide": true, class: "wraps" }, blocker ?? "nothing", blocker && primary && decision.vetoes.map(({ guard }) => [" ", h("code", { class: "quiet" }, guard)])),
   );

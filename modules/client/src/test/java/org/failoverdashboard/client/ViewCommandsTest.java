@@ -116,6 +116,36 @@ class ViewCommandsTest extends ClientFixture {
   }
 
   @Test
+  void showCommandIncludesTheLeaseGate() {
+    String status =
+        "200 {'name':'billing','nodes':[],'gate':{'state':'%s','reason':%s,'limit_bytes':16777216,'exposure_bytes':2048,'exposure_ms':500.0,'commit_wait_ms':0.44,'slowed_ms':3000}}";
+    respond(
+        "/clusters/billing/status",
+        status.formatted("CONFIRMING", null),
+        status.formatted("ABSENT", null),
+        status.formatted("ABSENT", "'it gets no lease'"));
+    run(0, "show billing");
+    assertThat(out)
+        .containsPattern("Lease gate: +confirms commits")
+        .contains(
+            "2.0 KiB (500 ms), limit 16.0 MiB",
+            "0.4 ms per commit, commits slowed for 3.0 s in total");
+    run(0, "show billing");
+    assertThat(out).contains("distant standby: see failover readiness and the instance's log");
+    run(0, "show billing");
+    assertThat(out).contains("distant standby: it gets no lease");
+  }
+
+  @Test
+  void historyShowsTheLimitOfABoundedLoss() {
+    respond(
+        "/incidents",
+        "200 {'items':[{'cluster':'billing','loss_excluded':false,'loss_limit_bytes':16777216}]}");
+    run(0, "history");
+    assertThat(out).contains("at most 16.0 MiB of WAL");
+  }
+
+  @Test
   void showCommandIncludesRunningOrFailedJob() {
     respond("/clusters/billing/status", "200 " + CLUSTER);
     String jobs =

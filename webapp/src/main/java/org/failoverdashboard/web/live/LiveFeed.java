@@ -27,6 +27,7 @@ import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 import org.failoverdashboard.web.live.status.DashboardStateService;
 import org.failoverdashboard.web.live.status.InstanceStatus;
 import org.failoverdashboard.web.live.status.InstanceStatus.Sees;
+import org.failoverdashboard.web.live.status.LeaseGateStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -336,13 +337,21 @@ final class LiveFeed {
 
   private SerializedPush serializeNumbers(
       List<ClusterStatus> statuses, VisibleClusters visibleClusters) {
+    List<ClusterStatus> visible =
+        statuses.stream().filter(cluster -> visibleClusters.sees(cluster.name())).toList();
+    Map<String, LeaseGateStatus> gates = new HashMap<>();
+    for (ClusterStatus cluster : visible) {
+      if (cluster.gate() != null) {
+        gates.put(cluster.id(), cluster.gate());
+      }
+    }
     List<NodeNumbers> numbers =
-        statuses.stream()
-            .filter(cluster -> visibleClusters.sees(cluster.name()))
+        visible.stream()
             .flatMap(cluster -> cluster.nodes().stream())
             .map(NodeNumbers::from)
             .toList();
-    return write(NUMBERS_KEY, (n, timestamp) -> new PushMessage.OfNumbers(n, timestamp, numbers))
+    return write(
+            NUMBERS_KEY, (n, timestamp) -> new PushMessage.OfNumbers(n, timestamp, numbers, gates))
         .withAudience(Audience.just(visibleClusters));
   }
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.views.LagStages;
@@ -18,6 +19,7 @@ import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 import org.failoverdashboard.web.live.status.InstanceStatus;
 import org.failoverdashboard.web.live.status.InstanceStatus.Sees;
 import org.failoverdashboard.web.live.status.LagStatus;
+import org.failoverdashboard.web.live.status.LeaseGateStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,8 +86,15 @@ sealed interface PushMessage {
   /**
    * Nothing but numbers of these nodes changed. It has no number of its own: the next one, or a
    * message about the cluster, says all of it again.
+   *
+   * @param gates the lease gates of those nodes' clusters, by cluster ID
    */
-  record OfNumbers(long seq, Instant at, List<NodeNumbers> nodes) implements PushMessage {}
+  record OfNumbers(
+      long seq,
+      Instant at,
+      List<NodeNumbers> nodes,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, LeaseGateStatus> gates)
+      implements PushMessage {}
 
   /** Nothing changed, and the connection is alive. */
   record Pulse(long seq, Instant at) implements PushMessage {}

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
+import org.failoverdashboard.monitoring.api.gate.GateStatus;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LagCause;
 import org.failoverdashboard.monitoring.api.views.NodeView;
@@ -182,6 +183,7 @@ final class UpdateThrottle {
               && before.tags().equals(after.tags())
               && before.diagnosis().equals(after.diagnosis())
               && Objects.equals(before.degradation(), after.degradation())
+              && GateStatus.sameState(before.gate(), after.gate())
               && before.since().equals(after.since())
               && allNodesMatch(before.nodes(), after.nodes(), ChangeKind::hasSameDetails)
           ? NUMBERS

@@ -60,6 +60,7 @@ class ClusterMetrics {
   static final class GaugeSource {
     private volatile ClusterView view;
     private @Nullable LagGauges lagGauges;
+    private @Nullable GateMetrics gateMetrics;
 
     GaugeSource(ClusterView view) {
       this.view = view;
@@ -70,13 +71,17 @@ class ClusterMetrics {
       if (lagGauges != null) {
         latestView.nodes().forEach(lagGauges::update);
       }
+      if (gateMetrics != null && latestView.gate() != null) {
+        gateMetrics.update(latestView.gate());
+      }
     }
 
     /** Whether the gauges that there are say all of the other view. */
     boolean hasSameSeries(ClusterView other) {
       // This runs after every probe, so it allocates nothing.
       List<NodeView> nodes = view.nodes();
-      boolean same = nodes.size() == other.nodes().size();
+      boolean same =
+          nodes.size() == other.nodes().size() && (view.gate() == null) == (other.gate() == null);
       for (int i = 0; same && i < nodes.size(); i++) {
         same = hasSameSeries(nodes.get(i), other.nodes().get(i));
       }
@@ -131,6 +136,9 @@ class ClusterMetrics {
               .filter(registeredRegions::add)
               .forEach(this::registerRegionGauge);
           source.lagGauges = new LagGauges(registry, source);
+          if (view.gate() != null) {
+            source.gateMetrics = GateMetrics.register(registry, view.name(), view.gate());
+          }
           source.updateView(view);
           return source;
         });

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytesAtRisk bytes of WAL that it is known to lack; null without a candidate
  * @param loss a sentence on the possible data loss; null without a candidate
  * @param lossExcluded whether acknowledged commits are proven safe; null without a candidate
+ * @param lossLimitBytes the most that can be lost; null unless the lease gate bounds the loss
  * @param candidates in promotion order, blocked ones last
  * @param vetoes the blocking guards, each with how to override it
  * @param overridden the vetoes that the request overrides
@@ -35,6 +36,7 @@ public record DecisionItem(
     @Nullable Long bytesAtRisk,
     @Nullable String loss,
     @Nullable Boolean lossExcluded,
+    @Nullable Long lossLimitBytes,
     List<CandidateItem> candidates,
     List<GuardVeto> vetoes,
     @JsonProperty("lifted") List<GuardVeto> overridden,
@@ -77,6 +79,7 @@ public record DecisionItem(
         loss == null ? null : loss.bytes(),
         loss == null ? null : loss.describe(),
         loss == null ? null : Boolean.valueOf(!loss.isAtRisk()),
+        loss instanceof DataLoss.Bounded bounded ? Long.valueOf(bounded.limitBytes()) : null,
         decision.candidates().stream().map(CandidateItem::from).toList(),
         decision.vetoes(),
         decision.overridden(),

@@ -17,6 +17,7 @@ import org.failoverdashboard.failover.api.PredictionService.ScopedPrediction;
 import org.failoverdashboard.failover.api.RegionComponents;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.moves.OutageEstimate;
+import org.failoverdashboard.monitoring.api.gate.GateLeaseTimes;
 import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -149,6 +150,9 @@ public record FailureCoverage(
     if (loss == null) {
       return "unknown: no standby can be promoted";
     }
+    if (loss instanceof DataLoss.Bounded bounded) {
+      return "at most " + UnitFormat.bytes(bounded.limitBytes()) + " of WAL";
+    }
     if (loss.isAtRisk()) {
       return "recent commits"
           + (loss.bytes() > 0 ? ", now " + UnitFormat.bytes(loss.bytes()) + " of WAL" : "");
@@ -158,15 +162,25 @@ public record FailureCoverage(
         : "commits of " + String.join(", ", loss.exempt());
   }
 
-  /** The waits of the policy all start at the failure, so the longest one counts. */
+  /**
+   * The waits of the policy all start at the failure, so the longest one counts. The wait for the
+   * lease gate follows them.
+   */
   private static Duration failoverDelay(FailureScope scope, FailoverPrediction prediction) {
     Policy policy = prediction.cluster().policy();
     DataLoss loss = prediction.decision().loss();
-    return Collections.max(
-        List.of(
-            Objects.requireNonNullElse(prediction.forecast().actsIn(), Duration.ZERO),
-            scope == FailureScope.PROCESS ? Duration.ZERO : policy.silenceLimit(),
-            loss == null || loss.isExcluded() ? Duration.ZERO : policy.dataLossDelay()));
+    boolean unresponsive = scope != FailureScope.PROCESS;
+    Duration policyDelay =
+        Collections.max(
+            List.of(
+                Objects.requireNonNullElse(prediction.forecast().actsIn(), Duration.ZERO),
+                unresponsive ? policy.silenceLimit() : Duration.ZERO,
+                loss != null && loss.delaysFailover(unresponsive)
+                    ? policy.dataLossDelay()
+                    : Duration.ZERO));
+    return loss instanceof DataLoss.Bounded
+        ? policyDelay.plus(GateLeaseTimes.EXPIRY_WAIT)
+        : policyDelay;
   }
 
   private static String describeOutage(Duration delay, @Nullable Long measuredMs) {

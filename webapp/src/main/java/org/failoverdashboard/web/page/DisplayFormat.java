@@ -100,6 +100,9 @@ public class DisplayFormat {
     }
     Long lostBytes = incident.rpoBytes();
     if (Boolean.FALSE.equals(incident.lossExcluded())) {
+      if (incident.lossLimitBytes() != null) {
+        return "at most " + bytes(incident.lossLimitBytes());
+      }
       return lostBytes == null || lostBytes == 0 ? "loss possible" : "at least " + bytes(lostBytes);
     }
     return lostBytes == null && incident.newPrimary() != null ? "unknown" : bytes(lostBytes);

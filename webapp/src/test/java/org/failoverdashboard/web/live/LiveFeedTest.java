@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.fixtures.Records.with;
 import static org.failoverdashboard.web.Clusters.ordersCluster;
 import static org.failoverdashboard.web.Clusters.primary;
 
@@ -18,6 +19,8 @@ import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.fixtures.ManualTime;
+import org.failoverdashboard.monitoring.api.gate.GateState;
+import org.failoverdashboard.monitoring.api.gate.GateStatus;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -296,6 +299,30 @@ class LiveFeedTest {
     assertThat(messageAt(browser, 2).get("seq").asLong()).isEqualTo(1);
     assertThat(messageAt(browser, 2).at("/nodes/0/position").asText()).isEqualTo("0/000007D0");
     assertThat(messageAt(browser, 2).at("/nodes/0").has("lag_bytes")).isFalse();
+  }
+
+  @Test
+  void exposureIsAMetricButTheStateOfTheGateIsNot() {
+    FakeWire browser = join(null);
+    publishGate(GateState.CONFIRMING, 10);
+    publishGate(GateState.CONFIRMING, 20);
+    publishGate(GateState.ABSENT, 20);
+
+    assertThat(messageTypes(browser)).containsExactly("snapshot", "cluster", "numbers", "cluster");
+    assertThat(
+            messageAt(browser, 2)
+                .at("/gates/" + ordersCluster(1).id() + "/exposure_bytes")
+                .asLong())
+        .isEqualTo(20);
+    assertThat(messageAt(browser, 3).at("/cluster/gate/state").asText()).isEqualTo("ABSENT");
+  }
+
+  private void publishGate(GateState state, long exposureBytes) {
+    GateStatus gate = new GateStatus(state, null, 900, exposureBytes, null, null, Duration.ZERO);
+    time.pass(Duration.ofSeconds(1));
+    feed.accept(
+        new Change.ViewChanged(dueNow(with(ordersCluster(1, primary()), ClusterView::gate, gate))));
+    feed.flush();
   }
 
   @Test

@@ -96,6 +96,13 @@ class DisplayFormatTest {
         .isEqualTo("at least 16.4 kB");
   }
 
+  @Test
+  void rpoIsTheLimitOfABoundedLoss() {
+    Incident bounded = with(incident("orders-us", 7L, false), Incident::lossLimitBytes, 16L << 20);
+
+    assertThat(displayFormat.rpo(bounded)).isEqualTo("at most 16.0 MB");
+  }
+
   /** The live pages are tested against the same table. */
   @ParameterizedTest
   @CsvFileSource(

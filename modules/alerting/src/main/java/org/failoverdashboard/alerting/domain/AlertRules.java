@@ -18,6 +18,7 @@ public final class AlertRules {
       Stream.of(
               IncidentAlerts.RULES,
               PrimaryAlerts.RULES,
+              GateAlerts.RULES,
               StandbyAlerts.RULES,
               SlotAlerts.RULES,
               RegionAlerts.RULES,

@@ -278,6 +278,10 @@ public final class IncidentAlerts {
     if (transactions.isPresent()) {
       return transactions.get() + " lost";
     }
+    Long limitBytes = incident.lossLimitBytes();
+    if (limitBytes != null && !isLossless(incident)) {
+      return "at most " + UnitFormat.bytes(limitBytes) + " may be lost";
+    }
     Long lostBytes = incident.rpoBytes();
     if (lostBytes != null && lostBytes > 0) {
       return "at least " + UnitFormat.bytes(lostBytes) + " may be lost";
@@ -302,6 +306,12 @@ public final class IncidentAlerts {
         && !Boolean.FALSE.equals(incident.lossExcluded());
   }
 
+  /** The limit of one failover says nothing about another. */
+  private static String describeLimit(List<Incident> losses) {
+    Long limitBytes = losses.size() == 1 ? losses.getFirst().lossLimitBytes() : null;
+    return limitBytes == null ? "" : ", at most " + UnitFormat.bytes(limitBytes) + " of WAL";
+  }
+
   private static Optional<AlertMatch> matchDataLoss(ClusterAlertFacts cluster) {
     List<Incident> losses = cluster.unreviewedLosses();
     if (losses.isEmpty()) {
@@ -315,7 +325,7 @@ public final class IncidentAlerts {
     String effect =
         lostTransactions(latestLoss)
             .map(amount -> " lost " + amount + " that may have been acknowledged")
-            .orElse(" may have lost acknowledged commits");
+            .orElse(" may have lost acknowledged commits" + describeLimit(losses));
     return Optional.of(
         cluster.createMatchFor(
             latestLoss, cause + effect + ". Review the loss", latestLoss.startedAt()));

@@ -119,7 +119,7 @@ final class PrimaryAlerts {
                   it.cluster().commit() == null
                       ? closed("Commit latency is no longer measured")
                       : it.onPrimary("Commits take at most 500 ms"))
-              .coveredBy(REGION_DEGRADED, NODE_DEGRADED),
+              .coveredBy(REGION_DEGRADED, NODE_DEGRADED, GateAlerts.ABSENT, GateAlerts.AT_LIMIT),
           warning("slower-than-usual", FIVE_MINUTES)
               .inClusters(PrimaryAlerts::matchSlowerThanUsual)
               .texts(
@@ -130,7 +130,7 @@ final class PrimaryAlerts {
                   it.cluster().usual() == null
                       ? closed("There is no baseline to compare the latency with")
                       : it.onPrimary("Latency is back to normal"))
-              .coveredBy(REGION_DEGRADED, NODE_DEGRADED));
+              .coveredBy(REGION_DEGRADED, NODE_DEGRADED, GateAlerts.ABSENT, GateAlerts.AT_LIMIT));
 
   private PrimaryAlerts() {}
 

@@ -211,6 +211,7 @@ final class ScriptedCluster {
         lostTransactions,
         Incident.isPlanned(kind, phases),
         false,
+        null,
         null);
   }
 }

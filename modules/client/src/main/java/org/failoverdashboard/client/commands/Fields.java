@@ -96,6 +96,9 @@ final class Fields {
     if (object.path("loss_excluded").asBoolean() && object.path(bytesField).asLong(-1) == 0) {
       return "none";
     }
+    if (object.hasNonNull("loss_limit_bytes")) {
+      return "at most " + size(object, "loss_limit_bytes") + " of WAL";
+    }
     if (!object.hasNonNull(bytesField)
         && !object.hasNonNull("loss_excluded")
         && !object.hasNonNull("new_primary")) {

@@ -67,6 +67,36 @@ final class ShowCommand extends ViewCommand {
         .orElse(text(jobs, "0/state").equals("FAILED") ? jobs.get(0) : null);
   }
 
+  private static void addGate(Table summary, JsonNode gate) {
+    summary.add(
+        "Lease gate:",
+        switch (text(gate, "state")) {
+          case "CONFIRMING" -> "confirms commits";
+          case "AT_LIMIT" -> "at its limit, so commits wait for a distant standby";
+          case "ABSENT" ->
+              "absent, so commits wait for a distant standby: "
+                  + gate.path("reason").asText("see failover readiness and the instance's log");
+          default -> label(gate, "state");
+        });
+    summary.add(
+        "Exposure:",
+        (gate.hasNonNull("exposure_bytes") ? size(gate, "exposure_bytes") : "unknown")
+            + (gate.hasNonNull("exposure_ms")
+                ? " (" + Fields.duration(gate, "exposure_ms") + ")"
+                : "")
+            + ", limit "
+            + size(gate, "limit_bytes"));
+    summary.add(
+        "Gate wait:",
+        (gate.hasNonNull("commit_wait_ms")
+                ? Math.round(gate.path("commit_wait_ms").asDouble() * 10) / 10.0
+                    + " ms per commit, "
+                : "")
+            + "commits slowed for "
+            + Fields.duration(gate, "slowed_ms")
+            + " in total");
+  }
+
   private static void addJob(Table summary, JsonNode job) {
     JsonNode steps = job.path("steps");
     summary.add(
@@ -146,6 +176,9 @@ final class ShowCommand extends ViewCommand {
         view.hasNonNull("verdict")
             ? ReadinessCommand.protection(view) + ": " + text(view, "verdict/reason")
             : "");
+    if (view.hasNonNull("gate")) {
+      addGate(summary, view.path("gate"));
+    }
     if (view.hasNonNull("job")) {
       addJob(summary, view.path("job"));
     }

@@ -62,6 +62,7 @@ public final class ClusterMonitor {
   private final ReplicationLagTracker lagTracker = new ReplicationLagTracker();
   private final LagHysteresis lagHysteresis = new LagHysteresis();
   private final LagAnalyzer lag = new LagAnalyzer();
+  private final GateTracker gateTracker = new GateTracker();
   private final PrimaryVerifier verifier = new PrimaryVerifier();
   private final DivergenceDetector divergence = new DivergenceDetector();
   private final ReentrantLock updateLock = new ReentrantLock();
@@ -150,6 +151,7 @@ public final class ClusterMonitor {
       if (newObservations.primaryDataReplaced()) {
         lagTracker.clear();
         lag.clear();
+        gateTracker.clear();
       }
       newObservations
           .primary()
@@ -159,6 +161,7 @@ public final class ClusterMonitor {
             lagTracker.record(state.position(), observation.atNanos());
             lag.recordPrimary(state.position(), observation.atNanos());
           });
+      gateTracker.record(newObservations, lagTracker, observation.atNanos());
       return newObservations;
     });
   }
@@ -246,6 +249,7 @@ public final class ClusterMonitor {
       if (!Objects.equals(cluster.primary(), observations.cluster().primary())) {
         lagTracker.clear();
         lag.clear();
+        gateTracker.clear();
         verifier.reset();
       }
       return observations.with(cluster);
@@ -422,7 +426,8 @@ public final class ClusterMonitor {
         SuccessorDetector.possibleSuccessor(observations)
             .map(node -> node.node().id())
             .orElse(null),
-        degradation);
+        degradation,
+        gateTracker.status());
   }
 
   /**

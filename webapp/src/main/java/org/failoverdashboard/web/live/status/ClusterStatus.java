@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param since when the diagnosis last changed
  * @param readiness null before the first check and for past states
  * @param degradation null unless a network fault affects the cluster, and for past states
+ * @param gate null unless commits use the lease gate, and for past states
  */
 public record ClusterStatus(
     String id,
@@ -36,7 +37,8 @@ public record ClusterStatus(
     Instant since,
     List<NodeStatus> nodes,
     @Nullable Ready readiness,
-    @Nullable Degradation degradation) {
+    @Nullable Degradation degradation,
+    @Nullable LeaseGateStatus gate) {
 
   /**
    * What the observations mean.
@@ -105,7 +107,8 @@ public record ClusterStatus(
         view.since(),
         view.nodes().stream().map(NodeStatus::from).toList(),
         readiness == null ? null : readiness.withDiagnosis(view.diagnosis().kind()),
-        view.degradation());
+        view.degradation(),
+        view.gate() == null ? null : LeaseGateStatus.from(view.gate()));
   }
 
   private static @Nullable String primaryName(ClusterView view) {
@@ -188,7 +191,7 @@ public record ClusterStatus(
     }
 
     /** Converts to milliseconds with microsecond precision. */
-    private static @Nullable Double toMillis(@Nullable Duration duration) {
+    static @Nullable Double toMillis(@Nullable Duration duration) {
       return duration == null ? null : duration.toNanos() / 1_000 / 1_000.0;
     }
   }

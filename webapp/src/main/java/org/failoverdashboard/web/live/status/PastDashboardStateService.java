@@ -74,6 +74,7 @@ public class PastDashboardStateService {
         cluster.since(),
         cluster.nodes().stream().map(PastDashboardStateService::toNodeStatus).toList(),
         null,
+        null,
         null);
   }
 

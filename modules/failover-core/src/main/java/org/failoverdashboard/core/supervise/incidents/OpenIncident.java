@@ -408,6 +408,9 @@ public final class OpenIncident {
         if (loss.bytes() > 0 || (!loss.isAtRisk() && loss.exempt().isEmpty())) {
           payload.put("loss_bytes", loss.bytes());
         }
+        if (loss instanceof DataLoss.Bounded bounded) {
+          payload.put("loss_limit_bytes", bounded.limitBytes());
+        }
         payload.put("loss", loss.describe());
         payload.put("loss_excluded", !loss.isAtRisk());
       }

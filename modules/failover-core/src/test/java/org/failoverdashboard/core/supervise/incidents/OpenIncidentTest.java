@@ -9,9 +9,12 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -56,6 +59,21 @@ class OpenIncidentTest {
     inheritedIncident.outageBegan(OptionalLong.of(fixture.nanos));
 
     assertThat(inheritedIncident.withOutage("rto_ms", Map.of())).isEmpty();
+  }
+
+  @Test
+  void promotionRecordsTheLimitOfABoundedLoss() {
+    open.report("orders", 8)
+        .promoted(
+            fixture.testCluster.node("beta"),
+            new NodeOperations.Promoted(2, new Lsn(1000)),
+            new DataLoss.Bounded(0, 4_096),
+            false);
+
+    assertThat(fixture.events.getLast().payload())
+        .containsEntry("loss_limit_bytes", 4_096L)
+        .containsEntry("loss_excluded", false)
+        .doesNotContainKey("loss_bytes");
   }
 
   @Test

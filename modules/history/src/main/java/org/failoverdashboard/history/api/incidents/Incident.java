@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * @param planned whether it is a switchover, which includes a drill without a simulated failure
  * @param falseAlarm whether the primary was shown to have kept running, so that there was no outage
  * @param cause null unless the primary's failure was confirmed or a failover was started
+ * @param lossLimitBytes the most acknowledged WAL that the lease gate let the failover lose; null
+ *     if no gate bounded the loss
  */
 public record Incident(
     UUID id,
@@ -74,7 +76,8 @@ public record Incident(
     @Nullable Long lostTransactions,
     boolean planned,
     boolean falseAlarm,
-    @Nullable FailureCause cause) {
+    @Nullable FailureCause cause,
+    @Nullable Long lossLimitBytes) {
 
   /** Creates an incident without the optional details. */
   public Incident(
@@ -117,6 +120,7 @@ public record Incident(
         null,
         isPlanned(kind, phases),
         false,
+        null,
         null);
   }
 

@@ -31,6 +31,7 @@ public record RegionMovePreview(
    * @param target null when it cannot move
    * @param bytesAtRisk in bytes of WAL known to be missing; null when it cannot move
    * @param lossExcluded whether it is proved that nothing acknowledged is lost; null as above
+   * @param lossLimitBytes the most that can be lost; null unless the lease gate bounds the loss
    * @param estimate how long it would take no writes, from its own switchovers, or from its
    *     failovers where its primary is lost
    * @param blockedBy why it cannot move now; null when it can
@@ -42,6 +43,7 @@ public record RegionMovePreview(
       @Nullable String targetRegion,
       @Nullable Long bytesAtRisk,
       @Nullable Boolean lossExcluded,
+      @Nullable Long lossLimitBytes,
       OutageEstimate estimate,
       @Nullable String blockedBy) {}
 
@@ -82,6 +84,7 @@ public record RegionMovePreview(
         preview.targetRegion(),
         loss == null ? null : loss.bytes(),
         loss == null ? null : Boolean.valueOf(loss.isExcluded()),
+        loss instanceof DataLoss.Bounded bounded ? Long.valueOf(bounded.limitBytes()) : null,
         preview.expectedOutageMs() != null
             ? new OutageEstimate(
                 preview.expectedOutageMs(), "predicted from the current round trips and lag")

@@ -202,7 +202,8 @@ public final class IncidentProjection {
             && steps.stream()
                 .filter(step -> step.phase() == IncidentPhase.RECOVERED)
                 .allMatch(step -> step.flag("false_alarm")),
-        cause(steps).orElse(null));
+        cause(steps).orElse(null),
+        lossLimitBytes(steps));
   }
 
   /** A blocked failover states a cause only if the primary is confirmed to be down. */
@@ -230,7 +231,8 @@ public final class IncidentProjection {
     }
     boolean needsInspection =
         lossAssessmentStep(steps).filter(step -> step.flag("loss_unverified")).isPresent();
-    if (needsInspection && WalReportEvents.foundNoCommits(events, oldPrimary)) {
+    if ((needsInspection || lossLimitBytes(steps) != null)
+        && WalReportEvents.foundNoCommits(events, oldPrimary)) {
       return new Loss(0L, true, false, 0L);
     }
     // No report follows once the node has rejoined or was deleted, so a user must decide.
@@ -295,6 +297,10 @@ public final class IncidentProjection {
   /** Uses the estimate made when the candidate was chosen. A resumed promotion records none. */
   private static @Nullable Long rpoBytes(List<Step> steps) {
     return lossAssessmentStep(steps).map(step -> step.numberField("loss_bytes")).orElse(null);
+  }
+
+  private static @Nullable Long lossLimitBytes(List<Step> steps) {
+    return lossAssessmentStep(steps).map(step -> step.numberField("loss_limit_bytes")).orElse(null);
   }
 
   /** Where the promotion judged the loss. */

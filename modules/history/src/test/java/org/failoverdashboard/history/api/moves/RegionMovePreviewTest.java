@@ -41,6 +41,15 @@ class RegionMovePreviewTest {
             tuple("stays", null, null));
   }
 
+  @Test
+  void statesTheLimitOfABoundedLoss() {
+    ClusterMovePreview gated = clusterPreview("gated", "us", 1, null, new DataLoss.Bounded(1, 900));
+
+    assertThat(RegionMovePreview.of(List.of(gated, MOVES), List.of()).clusters())
+        .extracting(Item::lossLimitBytes)
+        .containsExactly(900L, null);
+  }
+
   /** A drill by a fault takes as long as a failover. */
   @Test
   void estimatesDurationFromSwitchoversNotFailovers() {

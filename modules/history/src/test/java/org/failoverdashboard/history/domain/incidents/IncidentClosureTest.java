@@ -202,6 +202,23 @@ class IncidentClosureTest {
     return ProtectionRule.endOfWait(failover(Map.of()), cluster, readiness).isPresent();
   }
 
+  @Test
+  void boundedLossKeepsItsLimitAndTakesTheActualLossFromTheReport() {
+    Map<String, Object> bounded =
+        Map.of("loss", "at most 4 kB", "loss_excluded", false, "loss_limit_bytes", 4_096);
+
+    assertThat(failover(bounded))
+        .returns(4_096L, Incident::lossLimitBytes)
+        .returns(true, Incident::lossUnreviewed);
+    assertThat(failover(bounded, report("old", 3, true)))
+        .returns(4_096L, Incident::lossLimitBytes)
+        .returns(3L, Incident::lostTransactions)
+        .returns(true, Incident::lossUnreviewed);
+    assertThat(failover(bounded, report("old", 0, false)))
+        .returns(true, Incident::lossExcluded)
+        .returns(false, Incident::lossUnreviewed);
+  }
+
   private static Readiness readiness(String... blockers) {
     return new Readiness(
         LATER,

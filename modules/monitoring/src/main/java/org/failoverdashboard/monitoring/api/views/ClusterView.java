@@ -2,6 +2,7 @@ package org.failoverdashboard.monitoring.api.views;
 
 import java.time.Instant;
 import java.util.List;
+import org.failoverdashboard.monitoring.api.gate.GateStatus;
 import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param claimant a node that accepts writes alongside the published primary when it is unclear
  *     which is valid ({@link SuccessorDetector#possibleSuccessor}); otherwise null
  * @param degradation the network fault that affects the cluster; null if there is none
+ * @param gate null unless the primary's commits use the lease gate
  */
 public record ClusterView(
     ClusterId id,
@@ -33,7 +35,8 @@ public record ClusterView(
     Instant since,
     @Nullable NodeId successor,
     @Nullable NodeId claimant,
-    @Nullable Degradation degradation) {
+    @Nullable Degradation degradation,
+    @Nullable GateStatus gate) {
   public ClusterView {
     tags = List.copyOf(tags);
     nodes = List.copyOf(nodes);
@@ -50,7 +53,7 @@ public record ClusterView(
       List<String> tags,
       List<NodeView> nodes,
       Instant since) {
-    this(id, name, term, primary, diagnosis, paused, tags, nodes, since, null, null, null);
+    this(id, name, term, primary, diagnosis, paused, tags, nodes, since, null, null, null, null);
   }
 
   public ClusterView with(List<NodeView> newNodes) {
@@ -66,7 +69,8 @@ public record ClusterView(
         since,
         successor,
         claimant,
-        degradation);
+        degradation,
+        gate);
   }
 
   public ClusterView with(Degradation newDegradation) {
@@ -82,7 +86,8 @@ public record ClusterView(
         since,
         successor,
         claimant,
-        newDegradation);
+        newDegradation,
+        gate);
   }
 
   /**

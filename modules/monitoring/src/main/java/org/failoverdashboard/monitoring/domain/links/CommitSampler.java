@@ -3,6 +3,7 @@ package org.failoverdashboard.monitoring.domain.links;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -32,13 +33,17 @@ final class CommitSampler {
     if (primary == null) {
       return Optional.empty();
     }
-    String current = "commits " + primary.node().address() + " " + requiredStandbys(primary);
+    boolean gated = gatedList(primary).isPresent();
+    String current =
+        "commits " + primary.node().address() + " " + (gated ? "gate" : requiredStandbys(primary));
     if (!current.equals(key)) {
       key = current;
       window = new LatencyWindow();
     }
     Optional.ofNullable(stored.remove(key)).ifPresent(window::restore);
     Diagnosis.commitTime(observations, nowNanos)
+        // Commits without their gate are slow on a healthy network.
+        .filter(_ -> !gated || hasGateSender(primary))
         .ifPresent(it -> add(LatencyWindow.millis(it), primary, pauses));
     LatencyWindow.Snapshot samples = window.closeInterval(pauses, starved);
     return Optional.ofNullable(samples.baseline())
@@ -65,7 +70,21 @@ final class CommitSampler {
     }
   }
 
+  private static Optional<GatedList> gatedList(NodeObservations primary) {
+    return primary.lastKnown().flatMap(it -> GatedList.parse(it.synchronousStandbyNames()));
+  }
+
+  private static boolean hasGateSender(NodeObservations primary) {
+    return primary.lastKnown().stream()
+        .flatMap(it -> it.synchronousSenders().stream())
+        .anyMatch(it -> GatedList.isGate(it.name()));
+  }
+
+  /** With a lease gate, one distant standby is enough. */
   static int requiredStandbys(NodeObservations primary) {
+    if (gatedList(primary).isPresent()) {
+      return 1;
+    }
     return primary
         .lastKnown()
         .map(it -> SynchronousSetting.of(it.synchronousStandbyNames()).needed())
