@@ -11,7 +11,7 @@ export function gateDetails({ gate }) {
     h("h2", null, "Loss limit"),
     h("p", null, badge(gateLook(gate)), " ", gateEffect(gate)),
     h("dl", null,
-      figure("exposure", "Exposure", `${bytes(gate.exposure_bytes)} of ${bytes(gate.limit_bytes)}`, "Acknowledged WAL that no distant standby has"),
+      figure("exposure", "Exposure", `${bytes(gate.exposure_bytes)} of ${bytes(gate.limit_bytes)}`, "Acknowledged, but on no distant standby"),
       figure("exposure-time", "Exposure in time", duration(gate.exposure_ms), "The age of the oldest such WAL"),
       figure("commit-wait", "Wait for the gate", duration(gate.commit_wait_ms), "Of recent commits"),
       figure("slowed", "Commits slowed for", duration(gate.slowed_ms), "Since this instance started")),

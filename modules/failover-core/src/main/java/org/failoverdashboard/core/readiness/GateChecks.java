@@ -38,7 +38,7 @@ final class GateChecks {
               .texts(
                   "the goal is bounded, and the Failover Dashboard role lacks REPLICATION",
                   "The lease gate cannot connect to {node}, because the Failover Dashboard role lacks the REPLICATION attribute.",
-                  "Give the role that attribute.")
+                  "As a superuser, give that role the REPLICATION attribute with ALTER ROLE.")
               .sql("{value}")
               .traits(Trait.KEEPS_GATE_OUT),
           check("gate-lacks-capacity", WORTH_KNOWING)
