@@ -15,7 +15,7 @@ import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.junit.jupiter.api.Test;
 
-/** Tests the readiness of the goal bounded, with beta next to the primary and gamma far away. */
+/** Tests the readiness of the goal bounded, with the local standby beta and the distant gamma. */
 class GateChecksTest {
   private static final GatedList LIST = new GatedList("beta", List.of("gamma"), 16 << 20);
 
