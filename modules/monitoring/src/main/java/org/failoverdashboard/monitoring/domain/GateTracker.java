@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the {@link GateStatus} of one cluster from its primary's probes. Not thread-safe. */
 final class GateTracker {
-  /** The gate learns a standby's position later than the primary does, and so stops earlier. */
+  /** The gate often learns a standby's position after the primary, and so stops earlier. */
   private static final double LIMIT_SHARE = 0.9;
 
   /** A load that exceeds the link reaches the limit in bursts, and some probes miss them. */
@@ -72,8 +72,12 @@ final class GateTracker {
           new GateStatus(GateState.UNKNOWN, null, list.limitBytes(), null, null, null, slowedTime);
       return;
     }
-    Lsn distant = distantPosition(observations, assignment, primary).orElse(null);
     Sender gate = confirmingGate(list, primary).orElse(null);
+    // The gate may have heard from a standby before the primary has.
+    Lsn provenByGate =
+        gate == null ? Lsn.ZERO : new Lsn(Math.max(0, gate.flushed().bytes() - list.limitBytes()));
+    Lsn distant =
+        distantPosition(observations, assignment, primary).map(provenByGate::max).orElse(null);
     boolean atLimit = gate != null && distant != null && isAtLimit(list, primary, gate, distant);
     countSlowedTime(gate == null || atLimit, atNanos);
     if (atLimit) {

@@ -62,6 +62,13 @@ class GateTrackerTest {
   }
 
   @Test
+  void lateFeedbackOfADistantStandbyDoesNotLookLikeAnExceededLimit() {
+    probe(0, primary(6_500, sender("local", 6_500), sender("far", 5_000), gate(6_100)));
+
+    assertThat(status().exposureBytes()).isEqualTo(1_000);
+  }
+
+  @Test
   void commitsStayExposedAfterTheirGateHasGone() {
     probe(0, primary(5_500, sender("local", 5_500), sender("far", 5_000), gate(5_500)));
     probe(1_000, primary(5_800, sender("local", 5_800), sender("far", 5_200)));
