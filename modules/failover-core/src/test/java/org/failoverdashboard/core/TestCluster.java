@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
@@ -63,6 +64,8 @@ public final class TestCluster {
   private boolean automaticFailover = true;
   private int observersRequired = 1;
   private long maxLossBytes;
+  private String synchronousGoal = "none";
+  private String onNoStandby = "block";
   private List<String> regionOrder = List.of();
   private String failbackMode = "never";
   private boolean paused;
@@ -466,6 +469,20 @@ public final class TestCluster {
         answer -> answer.senders = sender(standby, syncState, new Lsn(position)));
   }
 
+  /** The primary has this list, and these members stream from it. */
+  public TestCluster gated(GatedList list, List<String> members) {
+    standbyNames = list.setting();
+    List<ServerState.Sender> senders =
+        members.stream().flatMap(it -> sender(it, "quorum", new Lsn(1000)).stream()).toList();
+    return responds("alpha", false, 1, 1000, answer -> answer.senders = senders);
+  }
+
+  public TestCluster synchronousGoal(String goal, String onNoStandby) {
+    synchronousGoal = goal;
+    this.onNoStandby = onNoStandby;
+    return this;
+  }
+
   /** The synchronous standby has confirmed less than the primary's position. */
   public TestCluster sendsWithLag(String name, long position, String standby, long flushed) {
     return responds(
@@ -709,6 +726,8 @@ public final class TestCluster {
         .with(PolicyField.AUTOMATIC_FAILOVER, automaticFailover)
         .with(PolicyField.OBSERVERS_REQUIRED, observersRequired)
         .with(PolicyField.MAX_LOSS_BYTES, maxLossBytes)
+        .with(PolicyField.SYNCHRONOUS_GOAL, synchronousGoal)
+        .with(PolicyField.ON_NO_STANDBY, onNoStandby)
         .with(PolicyField.REGION_ORDER, regionOrder)
         .with(PolicyField.HOME, failbackMode)
         .with(PolicyField.ON_WRITES_STALLED, onWritesStalled)

@@ -87,14 +87,24 @@ public final class MaintenanceRules {
         .isPresent();
   }
 
-  /** Whether the primary would have too few synchronous standbys without this one. */
+  /**
+   * Whether the primary would have too few synchronous standbys without this one. The local standby
+   * of a gated list does not count while the list is managed, because its maintenance removes it.
+   */
   public static boolean isNeededForQuorum(
       ClusterObservations observations, NodeObservations standby) {
-    SynchronousSetting setting = synchronousSetting(observations);
+    return isNeededBy(requiredStandbys(observations), observations, standby)
+        || (!managesStandbyList(observations)
+            && isNeededBy(synchronousSetting(observations), observations, standby));
+  }
+
+  private static boolean isNeededBy(
+      SynchronousSetting setting, ClusterObservations observations, NodeObservations standby) {
     List<ServerState.Sender> confirmingSenders =
         primaryState(observations).stream()
             .flatMap(it -> it.senders().stream())
             .filter(it -> it.state().equals("streaming") && !it.syncState().equals("async"))
+            .filter(it -> setting.counts(it.name()))
             .toList();
     // Standbys can share a name, so a matching sender need not be this node's.
     boolean mayStream = standby.current().isEmpty() || SwitchoverTargets.isStreaming(standby);
@@ -134,12 +144,13 @@ public final class MaintenanceRules {
     if (!managesStandbyList(observations)) {
       return false;
     }
+    SynchronousSetting required = requiredStandbys(observations);
     return synchronousSetting(observations).counts(standby.node().name())
         ? observations.others().stream()
             .anyMatch(it ->
-                !it.node().maintenance()
+                (!it.node().maintenance() || !required.counts(standby.node().name()))
                     && SwitchoverTargets.isStreaming(it)
-                    && synchronousSetting(observations).counts(it.node().name()))
+                    && required.counts(it.node().name()))
         : primaryState(observations)
             .filter(it ->
                 !it.commitsLackStandbys()
@@ -156,8 +167,15 @@ public final class MaintenanceRules {
   }
 
   private static SynchronousSetting synchronousSetting(ClusterObservations observations) {
-    return SynchronousSetting.of(
-        primaryState(observations).map(ServerState::synchronousStandbyNames).orElse(""));
+    return SynchronousSetting.of(standbyNames(observations));
+  }
+
+  private static SynchronousSetting requiredStandbys(ClusterObservations observations) {
+    return SynchronousSetting.ofRequired(standbyNames(observations));
+  }
+
+  private static String standbyNames(ClusterObservations observations) {
+    return primaryState(observations).map(ServerState::synchronousStandbyNames).orElse("");
   }
 
   private static Optional<ServerState> primaryState(ClusterObservations observations) {

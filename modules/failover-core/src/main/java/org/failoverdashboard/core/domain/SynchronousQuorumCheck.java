@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionSnapshot;
@@ -146,6 +147,22 @@ public final class SynchronousQuorumCheck {
                     commitConfig.exempt()),
                 false,
                 null));
+    GatedList gated = synchronous.waited().gatedList().orElse(null);
+    if (gated != null && synchronous.needed() > 0) {
+      if (followers.stream()
+          .noneMatch(it -> !it.id().equals(leader) && synchronous.isDistant(gated, it))) {
+        return Optional.of(
+            "would wait for %s, without which the lease gate confirms nothing"
+                .formatted(String.join(" or ", gated.distant())));
+      }
+      // The gate stands in for the local standby, or an instance removes that from the list.
+      boolean hasGate =
+          !snapshot.votes().isEmpty()
+              && state.senders().stream().anyMatch(it -> it.name().equals(gated.gateName()));
+      if (hasGate || canChangeList) {
+        return Optional.empty();
+      }
+    }
     long availableCount = synchronous.countSynchronous(leader, followers);
     return availableCount >= synchronous.needed()
         ? Optional.empty()

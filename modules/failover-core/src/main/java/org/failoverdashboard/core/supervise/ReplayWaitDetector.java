@@ -39,9 +39,10 @@ final class ReplayWaitDetector {
     if (replayingStandbys.containsAll(flushingStandbys)) {
       reset();
     }
+    // A lease gate confirms no replay, so only standbys count.
     replayWaitSuspected =
-        flushingStandbys.stream().anyMatch(setting::counts)
-            && replayingStandbys.stream().noneMatch(setting::counts);
+        flushingStandbys.stream().filter(setting::counts).count() >= setting.needed()
+            && replayingStandbys.stream().filter(setting::counts).count() < setting.needed();
     return replayWaitConfirmed ? replayingStandbys : flushingStandbys;
   }
 

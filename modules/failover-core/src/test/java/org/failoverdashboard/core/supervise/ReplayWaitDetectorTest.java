@@ -2,7 +2,9 @@ package org.failoverdashboard.core.supervise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Set;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.plan.NodeOperations.WaitingCommits;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
@@ -39,6 +41,18 @@ class ReplayWaitDetectorTest {
     availableAfterSample("7", 99);
     assertThat(detector.needsSample(999_999_999)).isFalse();
     assertThat(detector.needsSample(1_000_000_000)).isTrue();
+  }
+
+  @Test
+  void samplesCommitsWhileOneStandbyOfAGatedListDoesNotReplay() {
+    SynchronousSetting gated =
+        SynchronousSetting.of(new GatedList("beta", List.of("gamma"), 1024).setting());
+
+    detector.availableStandbys(Set.of("beta", "gamma"), BETA, gated);
+    assertThat(detector.needsSample(0)).isTrue();
+
+    detector.availableStandbys(BETA, BETA, gated);
+    assertThat(detector.needsSample(0)).isFalse();
   }
 
   private Set<String> availableAfterSample(String transactionId, long flushLsn) {

@@ -77,7 +77,7 @@ final class PrimaryConfirmation {
   /**
    * A failover that may lose no data first detaches so many standbys that the primary cannot
    * commit. The standbys must respond themselves, because an isolated primary lists its WAL senders
-   * until they time out.
+   * until they time out. With a lease gate, every automatic failover detaches all distant standbys.
    */
   private static boolean hasQuorum(
       ClusterObservations observations,
@@ -85,7 +85,7 @@ final class PrimaryConfirmation {
       ServerState state,
       List<NodeObservations> respondingNodes) {
     Policy policy = observations.cluster().policy();
-    SynchronousSetting setting = SynchronousSetting.of(state.synchronousStandbyNames());
+    SynchronousSetting setting = SynchronousSetting.ofRequired(state.synchronousStandbyNames());
     long streamingCount =
         respondingNodes.stream()
             .filter(node ->

@@ -235,7 +235,7 @@ final class PrimaryVerifier {
    * wrong standby. It rejects the primary only if no standby matches it.
    */
   private Optional<String> verifyFirstContact(ClusterObservations observations, ServerState state) {
-    if (!state.senders().isEmpty()
+    if (!state.sendersWithoutGate().isEmpty()
         || observations.others().stream()
             .anyMatch(node ->
                 node.lastStreamingNanos() != null

@@ -163,7 +163,7 @@ final class ReplayVerifier {
         && lastCommitAt.isBefore(primary.startedAt())
         && standby.replayed().compareTo(start) > 0
         && canReplay(standby)
-        && primary.senders().isEmpty();
+        && primary.sendersWithoutGate().isEmpty();
   }
 
   /** The evidence from one standby. */

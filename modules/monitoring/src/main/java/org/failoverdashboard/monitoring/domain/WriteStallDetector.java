@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -23,6 +24,8 @@ import org.failoverdashboard.regions.api.policy.Policy;
 public final class WriteStallDetector {
   /** The wait of a commit for synchronous standbys (PostgreSQL manual, 27.2.3). */
   public static final String SYNC_REP_WAIT_EVENT = "IPC/SyncRep";
+
+  private static final String GATE = "the lease gate";
 
   /**
    * @param kind {@link Kind#PRIMARY_REJECTING}, {@link Kind#COMMITS_STALLED} or {@link
@@ -113,21 +116,33 @@ public final class WriteStallDetector {
 
   private static Stall missingStandbysStall(ClusterObservations cluster, NodeObservations primary) {
     ServerState state = primary.current().orElseThrow();
-    SynchronousSetting setting = SynchronousSetting.of(state.synchronousStandbyNames());
     List<String> streamingNames =
-        state.synchronousSenders().stream().map(ServerState.Sender::name).sorted().toList();
+        state.synchronousSenders().stream()
+            .map(it -> GatedList.isGate(it.name()) ? GATE : it.name())
+            .sorted()
+            .toList();
     return new Stall(
         Kind.COMMITS_STALLED,
         "commits on %s are blocked waiting for %s; synchronous standbys connected: %s%s"
             .formatted(
                 primary.node().name(),
-                describeAwaitedStandbys(setting),
+                describeAwaitedStandbys(state.synchronousStandbyNames()),
                 streamingNames.isEmpty() ? "none" : String.join(", ", streamingNames),
                 describeDisconnectedStandbys(cluster)));
   }
 
   /** Commits can keep waiting briefly after the setting is cleared. */
-  private static String describeAwaitedStandbys(SynchronousSetting setting) {
+  private static String describeAwaitedStandbys(String names) {
+    SynchronousSetting setting = SynchronousSetting.of(names);
+    GatedList gated = GatedList.parse(names).orElse(null);
+    if (gated != null) {
+      return "%d of %s, %s (which confirms only while %s keeps up)"
+          .formatted(
+              setting.needed(),
+              String.join(", ", gated.standbys()),
+              GATE,
+              String.join(" or ", gated.distant()));
+    }
     if (setting.needed() == 0) {
       return "standbys";
     }

@@ -2,6 +2,8 @@ package org.failoverdashboard.monitoring.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.monitoring.Monitors;
 import org.failoverdashboard.monitoring.ObservationScenario;
@@ -72,6 +74,22 @@ class PrimaryConfirmationTest {
         .responds("b", STANDBY)
         .responds("c", ServerStates.otherServer(ServerStates.primary("0/2000")));
     assertThat(isRouted(true)).isFalse();
+  }
+
+  @Test
+  void onlyDistantStandbyConfirmsPrimaryWithLeaseGate() {
+    ServerState primary =
+        ServerStates.synchronousPrimary(
+            "0/1000",
+            new GatedList("b", List.of("c"), 1024).setting(),
+            SENDER_TO_B,
+            ServerStates.sender("c", "quorum", null));
+
+    scenario.responds("a", primary).responds("b", STANDBY).fails("c", FailureKind.REFUSED);
+    assertThat(isRouted(true)).isFalse();
+
+    scenario.responds("c", STANDBY).fails("b", FailureKind.REFUSED);
+    assertThat(isRouted(true)).isTrue();
   }
 
   private boolean isRouted(boolean localCopy) {

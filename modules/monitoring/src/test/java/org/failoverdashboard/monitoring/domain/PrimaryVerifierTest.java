@@ -3,13 +3,16 @@ package org.failoverdashboard.monitoring.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.ServerStates;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +22,7 @@ class PrimaryVerifierTest {
   private final PrimaryVerifier verifier = new PrimaryVerifier();
   private ClusterObservations observations = ObservationScenario.healthy("a", "b").observations();
 
+  private List<ServerState.Sender> senders = List.of();
   private int version = 180_000;
 
   private boolean accepts(int start, String systemId, int timeline, String position) {
@@ -31,6 +35,7 @@ class PrimaryVerifierTest {
               it.timeline = timeline;
               it.systemIdentifier = systemId;
               it.version = version;
+              it.senders = senders;
               it.startedAt = Instant.ofEpochSecond(start);
             });
     NodeId primary = observations.primary().orElseThrow().node().id();
@@ -82,6 +87,14 @@ class PrimaryVerifierTest {
                 .cluster()
                 .withNodesInMaintenance(Set.of(observations.others().getFirst().node().id())));
     assertThat(accepts(1, "7", 2, "0/F00")).isTrue();
+  }
+
+  @Test
+  void leaseGateIsNoEvidenceThatAStandbyMatches() {
+    String gate = new GatedList(null, List.of("b"), 1024).gateName();
+    senders = List.of(ServerStates.sender(gate, "quorum", null));
+
+    newInstanceRejectsAPrimaryThatNoStandbyMatches();
   }
 
   @Test

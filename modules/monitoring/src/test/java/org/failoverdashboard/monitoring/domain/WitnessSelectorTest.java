@@ -10,6 +10,7 @@ import static org.failoverdashboard.monitoring.ServerStates.withSenders;
 
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.monitoring.ObservationScenario;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -139,6 +140,20 @@ class WitnessSelectorTest {
   void standbyNotListedByPrimaryIsNotWitness() {
     observationScenario.at(100).responds("ap", standbyOf("somewhere", "0/1000"));
     observationScenario.at(200).responds("eu", primary("0/1000", sender("us", "async", null)));
+    observationScenario.at(300).responds("ap", standbyOf("somewhere", "0/1000"));
+    observationScenario.at(400).fails("eu", FailureKind.REFUSED);
+
+    assertThat(witnesses()).containsExactly("us");
+  }
+
+  @Test
+  void leaseGateIsNotMistakenForAnUnlistedStandby() {
+    ServerState.Sender gate =
+        sender(new GatedList(null, List.of("us"), 1024).gateName(), "quorum", null);
+    observationScenario.at(100).responds("ap", standbyOf("somewhere", "0/1000"));
+    observationScenario
+        .at(200)
+        .responds("eu", primary("0/1000", sender("us", "quorum", null), gate));
     observationScenario.at(300).responds("ap", standbyOf("somewhere", "0/1000"));
     observationScenario.at(400).fails("eu", FailureKind.REFUSED);
 

@@ -9,9 +9,12 @@ import static org.failoverdashboard.monitoring.ServerStates.synchronousPrimary;
 import static org.failoverdashboard.monitoring.ServerStates.withReplayProgress;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.ObservationScenario;
+import org.failoverdashboard.monitoring.ServerStates;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -45,6 +48,21 @@ class WriteStallDetectorTest {
         .isEqualTo(
             "commits on eu are blocked waiting for 1 of us, ap; synchronous standbys"
                 + " connected: none");
+  }
+
+  @Test
+  void stallNamesTheStandbyThatTheLeaseGateNeeds() {
+    GatedList list = new GatedList("us", List.of("ap"), 1024);
+    ServerState primary =
+        ServerStates.synchronousPrimary(
+            "0/1000", list.setting(), ServerStates.sender(list.gateName(), "quorum", null));
+    observationScenario.at(100).responds("eu", primary);
+    observationScenario.at(3_100).responds("eu", primary);
+
+    assertThat(diagnosis().evidence())
+        .isEqualTo(
+            "commits on eu are blocked waiting for 2 of ap, us, the lease gate (which confirms"
+                + " only while ap keeps up); synchronous standbys connected: the lease gate");
   }
 
   @Test

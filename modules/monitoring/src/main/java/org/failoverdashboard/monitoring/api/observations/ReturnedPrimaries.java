@@ -3,6 +3,7 @@ package org.failoverdashboard.monitoring.api.observations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.failoverdashboard.common.postgres.GatedList;
 
 /** Distinguishes a returned former primary that cannot commit from a second writer. */
 public final class ReturnedPrimaries {
@@ -52,9 +53,17 @@ public final class ReturnedPrimaries {
         && standbys < SynchronousSetting.of(former.synchronousStandbyNames()).needed();
   }
 
-  /** After a partition, a server lists its former standbys until {@code wal_sender_timeout}. */
+  /**
+   * After a partition, a server lists its former standbys until {@code wal_sender_timeout}. Its
+   * gate has no lease once the distant standbys have left.
+   */
   private static boolean hasLeft(
       String standby, ServerState former, ClusterObservations observations) {
+    if (GatedList.isGate(standby)) {
+      return GatedList.parse(former.synchronousStandbyNames())
+          .filter(list -> list.distant().stream().allMatch(it -> hasLeft(it, former, observations)))
+          .isPresent();
+    }
     List<NodeObservations> nodes =
         observations.nodes().stream()
             .filter(node ->

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
@@ -123,6 +124,11 @@ public record ServerState(
 
   public ServerIdentity identity() {
     return new ServerIdentity(systemIdentifier, startedAt);
+  }
+
+  /** Returns the senders except that of the lease gate, which stores no WAL. */
+  public List<Sender> sendersWithoutGate() {
+    return senders.stream().filter(sender -> !GatedList.isGate(sender.name())).toList();
   }
 
   /** Returns the senders of the synchronous standbys that are streaming. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 
 /**
@@ -41,6 +42,16 @@ public record SynchronousSetting(int needed, List<String> names) {
       PARSED.clear();
     }
     return PARSED.computeIfAbsent(setting, SynchronousSetting::parse);
+  }
+
+  /**
+   * Returns the standbys that commits cannot do without. A lease gate stands in for a missing local
+   * standby, but confirms nothing without a distant one.
+   */
+  public static SynchronousSetting ofRequired(String setting) {
+    return GatedList.parse(setting)
+        .map(list -> new SynchronousSetting(1, list.distant()))
+        .orElseGet(() -> of(setting));
   }
 
   private static SynchronousSetting parse(String setting) {

@@ -246,7 +246,7 @@ public final class WitnessSelector {
         observations
             .primary()
             .flatMap(NodeObservations::lastKnown)
-            .map(ServerState::senders)
+            .map(ServerState::sendersWithoutGate)
             .orElseThrow();
     return !senders.isEmpty()
         && senders.stream()
