@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadFactory;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.SynchronizedStandbySlots;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.NodeOperationException;
@@ -50,15 +51,20 @@ public final class ConsumerProtectionReconciler {
   private static final Duration PRIMARY_INTERVAL = Duration.ofSeconds(2);
   private static final Duration STANDBY_INTERVAL = Duration.ofSeconds(5);
 
-  /** Whether commits wait for a standby, and only the listed ones could confirm them. */
-  private static final String COMMITS_WAIT_SQL =
+  /**
+   * Whether commits wait for a standby, and only the listed ones could confirm them. The lease gate
+   * stops soon after those standbys do.
+   */
+  static final String COMMITS_WAIT_SQL =
       """
       select where current_setting('synchronous_standby_names') <> ''
         and current_setting('synchronous_commit') not in ('off', 'local')
         and not exists (
           select from pg_stat_replication left join pg_replication_slots on active_pid = pid
-          where sync_state in ('sync', 'quorum') and coalesce(slot_name, '') <> all (string_to_array(?, ',')))
-      """;
+          where sync_state in ('sync', 'quorum') and coalesce(slot_name, '') <> all (string_to_array(?, ','))
+            and not starts_with(application_name, '%s'))
+      """
+          .formatted(GatedList.GATE_PREFIX);
 
   /** The background work for one node. */
   private static final class Worker {

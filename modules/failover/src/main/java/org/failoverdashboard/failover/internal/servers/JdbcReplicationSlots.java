@@ -10,6 +10,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.SlotSizeLimit;
 import org.failoverdashboard.common.postgres.Sql;
@@ -104,7 +105,8 @@ public record JdbcReplicationSlots(NodeSql sql) implements ReplicationSlotReconc
 
   /**
    * Disconnects the user of an invalidated slot, unless commits depend on it: a slow archive could
-   * delay its reconnection (xlogrecovery.c, {@code WaitForWALToBecomeAvailable}).
+   * delay its reconnection (xlogrecovery.c, {@code WaitForWALToBecomeAvailable}). The lease gate
+   * would stop with that standby, so it is no substitute.
    */
   private static final String TERMINATE_READER_SQL =
       """
@@ -113,7 +115,8 @@ public record JdbcReplicationSlots(NodeSql sql) implements ReplicationSlotReconc
                count(*) filter (where sync_state = 'quorum') as quorum,
                coalesce(substring(current_setting('synchronous_standby_names')
                  from '(?i)^\\s*any\\s+(\\d+)')::int, 1) as needed
-        from pg_stat_replication where state = 'streaming')
+        from pg_stat_replication
+        where state = 'streaming' and not starts_with(application_name, '{gate}'))
       select count(pg_terminate_backend(reader.pid))
       from sync, pg_replication_slots s
         join pg_stat_activity reader on reader.pid = s.active_pid
@@ -122,6 +125,7 @@ public record JdbcReplicationSlots(NodeSql sql) implements ReplicationSlotReconc
                       else true end
              from pg_stat_replication where pid = s.active_pid)
       """
+          .replace("{gate}", GatedList.GATE_PREFIX)
           .replace("{invalidated}", INVALIDATED_CONDITION)
           .replace("{may}", ConfigurationFence.TERMINABLE_CONDITION);
 

@@ -24,6 +24,7 @@ import java.util.concurrent.Future;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.SlotSizeLimit;
 import org.failoverdashboard.common.postgres.SynchronizedStandbySlots;
@@ -399,6 +400,34 @@ final class JdbcReplicationSlotsIT {
     assertThat(slots.read(node(oldPrimary)).slots())
         .allSatisfy(slot -> assertThat(slot.restart()).isNotNull())
         .noneMatch(ReplicationSlot::lost);
+  }
+
+  /** A standby under the gate's name stands in for it, because the query sees only the name. */
+  @Test
+  void leaseGateDoesNotReleaseLogicalConsumers() throws Exception {
+    reconcileSlots(oldPrimary);
+    GatedList list = new GatedList(null, List.of(candidate.name()), 1024);
+    String upstream = queryValue(laggingStandby, "show primary_conninfo");
+    execute(
+        laggingStandby,
+        "alter system set primary_conninfo = $$%s application_name='%s'$$"
+            .formatted(upstream, list.gateName()),
+        "select pg_reload_conf()");
+    execute(
+        oldPrimary,
+        "alter system set synchronous_standby_names = '%s'".formatted(list.setting()),
+        "select pg_reload_conf()");
+    awaitTrue(
+        oldPrimary, "select count(*) = 2 from pg_stat_replication where sync_state = 'quorum'");
+
+    assertThat(commitsWaitOnlyFor(slotName(candidate))).isTrue();
+    assertThat(commitsWaitOnlyFor("another_slot")).isFalse();
+  }
+
+  private boolean commitsWaitOnlyFor(String slot) throws Exception {
+    return sql.run(
+        node(oldPrimary),
+        it -> NodeSql.returnsRow(it, ConsumerProtectionReconciler.COMMITS_WAIT_SQL, slot));
   }
 
   private void setSynchronousStandby(String name) throws SQLException {

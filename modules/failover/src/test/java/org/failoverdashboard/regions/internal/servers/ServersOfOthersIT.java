@@ -13,6 +13,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.ServerTls;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
@@ -117,6 +119,30 @@ class ServersOfOthersIT {
 
   private LabNode primary() {
     return lab.nodes().getFirst();
+  }
+
+  /** A standby under the gate's name stands in for it, because the query sees only the name. */
+  @Test
+  void discoveryOmitsTheLeaseGate() throws SQLException {
+    LabNode standby = lab.nodes().getLast();
+    String gate = new GatedList(null, List.of("orders-us"), 1024).gateName();
+    String upstream = SqlClient.on(standby).text("show primary_conninfo");
+    try (Connection connection = primary().server().connect("postgres")) {
+      streamAs(standby, "%s application_name='%s'".formatted(upstream, gate), gate);
+
+      assertThat(DiscoveryQueries.readFacts(connection).standbys()).hasSize(2);
+    } finally {
+      streamAs(standby, upstream, standby.name());
+    }
+  }
+
+  private void streamAs(LabNode standby, String upstream, String name) throws SQLException {
+    execute(standby, "alter system set primary_conninfo = $$" + upstream + "$$");
+    execute(standby, "select pg_reload_conf()");
+    awaitQueryResult(
+        primary(),
+        "select max(state) from pg_stat_replication where application_name = '" + name + "'",
+        "streaming");
   }
 
   @Test

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.regions.api.postgres.ServerFacts;
 import org.failoverdashboard.regions.api.postgres.ServerFacts.Standby;
@@ -24,18 +25,20 @@ final class DiscoveryQueries {
       """;
 
   /**
-   * Excludes logical subscribers and tools such as {@code pg_receivewal} that do not replay WAL
-   * (PostgreSQL manual, 27.2.4 "pg_stat_replication").
+   * Excludes the lease gate, logical subscribers and tools such as {@code pg_receivewal} that do
+   * not replay WAL (PostgreSQL manual, 27.2.4 "pg_stat_replication").
    */
   private static final String STANDBYS_SQL =
       """
       select application_name, host(client_addr)
         from pg_stat_replication
        where state in ('streaming', 'catchup') and (write_lsn is null or replay_lsn is not null)
+         and not starts_with(application_name, '%s')
          and not exists (
            select from pg_replication_slots where active_pid = pid and slot_type = 'logical')
        order by application_name, client_addr
-      """;
+      """
+          .formatted(GatedList.GATE_PREFIX);
 
   private DiscoveryQueries() {}
 
