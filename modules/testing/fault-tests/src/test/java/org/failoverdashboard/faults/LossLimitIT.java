@@ -159,6 +159,9 @@ class LossLimitIT {
     lab.instances().forEach(it -> it.network().heal());
     lab.cluster.nodes().forEach(it -> it.replicationProxy().heal());
     lab.rejoinTarget().open();
+    lab.await("the former primary rejoins", () -> primary.streamsFrom(distant));
+    // A diverged standby may hold acknowledged rows, so it can need an operator.
+    lab.cluster.rejoin(local.name(), distant.name());
     awaitGate(distant, list(null, LIMIT, primary, local));
     assertThat(lab.splitBrainDetector.overlaps()).isEmpty();
   }
