@@ -56,7 +56,7 @@ final class ReplayWaitDetector {
    * Records the commits that wait now. A flushed commit gets one more interval to finish, because
    * its backend may be slow to wake up.
    *
-   * @param standbyFlushLsn the highest flush position of a synchronous standby
+   * @param standbyFlushLsn the position that enough synchronous standbys have flushed
    */
   synchronized void recordSample(WaitingCommits waiting, Lsn standbyFlushLsn, long nowNanos) {
     sampledNanos = nowNanos;

@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.supervise;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -182,7 +183,10 @@ final class SynchronousStandbyManager {
     Lsn flushLsn =
         state.synchronousSenders().stream()
             .map(ServerState.Sender::flushed)
-            .reduce(Lsn.ZERO, Lsn::max);
+            .sorted(Comparator.reverseOrder())
+            .skip(Math.max(0, SynchronousSetting.of(state.synchronousStandbyNames()).needed() - 1))
+            .findFirst()
+            .orElse(Lsn.ZERO);
     replayWaits.recordSample(
         context.servers().waitingCommits(primary), flushLsn, context.time().nanoTime());
   }

@@ -36,9 +36,13 @@ public record GateAssignment(
                                 observations.others().stream().map(it -> it.node()).toList()))));
   }
 
-  /** Returns the standbys that can grant a lease. */
+  /**
+   * Returns the standbys that can grant a lease. There are none if the inventory lacks a listed
+   * standby, because its address would pass for the primary's after its promotion.
+   */
   public List<Node> distantStandbys() {
-    return standbys.stream().filter(it -> list.distant().contains(it.name())).toList();
+    List<Node> known = standbys.stream().filter(it -> list.distant().contains(it.name())).toList();
+    return known.size() == list.distant().size() ? known : List.of();
   }
 
   /**

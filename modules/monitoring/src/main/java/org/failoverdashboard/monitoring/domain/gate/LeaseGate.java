@@ -166,9 +166,11 @@ public final class LeaseGate {
     private NodeException noLease() {
       return new NodeException(
           FailureKind.TIMED_OUT,
-          renewers.stream()
-              .map(LeaseRenewer::describeProblem)
-              .collect(Collectors.joining("; ", "no distant standby grants a lease: ", "")));
+          renewers.isEmpty()
+              ? "the primary lists a standby that is not in the inventory"
+              : renewers.stream()
+                  .map(LeaseRenewer::describeProblem)
+                  .collect(Collectors.joining("; ", "no distant standby grants a lease: ", "")));
     }
   }
 }
