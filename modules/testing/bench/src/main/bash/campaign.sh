@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The hosts, disks and network of ./failover bench campaign. Usage: campaign.sh COMMAND [HOST] [ARGUMENT...]
+# The hosts, disks and network of ./failover bench campaign and loss-limit. Usage: campaign.sh COMMAND [HOST] [ARGUMENT...]
 # A host has its own namespaces and an ext4 disk. Region N is 10.0.N.0/24, and its instances start at 10.0.N.2.
 # The campaign runs in the namespace that routes between the hosts, so it also reaches an isolated one.
 set -euo pipefail
@@ -42,6 +42,8 @@ signal_all() { inside bash -c "kill -$1 -1"; }
 # nsenter stops together with its child, and would then never reap it.
 continue_commands() { pkill -CONT -f "^nsenter --target $(<"$own/pid") " || true; }
 firewall() { nft "$1 element ip campaign $2 { $address }"; }
+# Prints the IDs of the host's JVMs, as this namespace sees them.
+instance_pids() { pgrep "$@" --ns "$(<"$own/pid")" --nslist pid -x java; }
 
 failover() {
   local launcher=$repository/modules/launcher/target program=("${CAMPAIGN_RELEASE-}/bin/failover")
@@ -141,6 +143,13 @@ install_node() {
   inside pg_ctlcluster "$version" main start
 }
 
+# The restart makes the standbys connect again, with TLS.
+enable_tls() {
+  as_postgres openssl req -x509 -newkey rsa:2048 -nodes -subj "/CN=$host" -keyout "$conf/server.key" -out "$conf/server.crt"
+  printf '%s\n' 'ssl = on' "ssl_cert_file = '$conf/server.crt'" "ssl_key_file = '$conf/server.key'" | inside tee -a "$conf/postgresql.conf"
+  inside pg_ctlcluster "$version" main restart
+}
+
 # Runs inside the host. The startup process gets a twentieth of the time, while WAL still arrives and is confirmed.
 throttle_replay() {
   local pid
@@ -181,12 +190,15 @@ table ip campaign {
   set unmonitored { type ipv4_addr; }
   set rejected { type ipv4_addr; }
   set unreplicated { type ipv4_addr; }
+  set isolated_site { type ipv4_addr; flags interval; }
   chain incoming { type filter hook prerouting priority 0; iifname != "delay" ip saddr @offline drop; }
   chain outgoing { type filter hook postrouting priority 0; ip daddr @offline drop; }
   chain between {
     type filter hook forward priority 0
     ip saddr @isolated drop
     ip daddr @isolated drop
+    ip saddr @isolated_site ip daddr != @isolated_site drop
+    ip daddr @isolated_site ip saddr != @isolated_site drop
     ip saddr @unmonitored ip daddr $instances drop
     ip daddr @unmonitored ip saddr $instances drop
     ip daddr @rejected ip saddr $instances meta l4proto tcp reject with tcp reset
@@ -203,7 +215,7 @@ remove_hosts() {
     [ ! -e "$directory" ] || "$script" power-off "$(basename "${directory%/pid}")" || true
   done
   find "$hosts" -mindepth 1 -maxdepth 1 ! -name dba -exec rm -rf {} +
-  nft "$(printf 'flush set ip campaign %s;' isolated unmonitored rejected unreplicated)"
+  nft "$(printf 'flush set ip campaign %s;' isolated isolated_site unmonitored rejected unreplicated)"
 }
 
 case $1 in
@@ -227,6 +239,11 @@ case $1 in
     for link in 12 13 21 23 31 32; do ip rule add pref 20 from "10.0.${link:0:1}.0/24" to "10.0.${link:1}.0/24" table 8; done
     for device in lo delay; do ip rule add pref 10 iif $device table main; done
     ;;
+  node-delay) # node-delay off|on: between the nodes of the first cluster.
+    action=add
+    [ "$2" = off ] || action=delete
+    for link in 12 21; do ip rule $action pref 15 from "10.0.${link:0:1}.8/29" to "10.0.${link:1}.8/29" table main; done
+    ;;
   create) # create HOST ADDRESS LOGS [CLUSTER VERSION]
     mkdir -p "$own"/{etc,work,bin} "$4"
     touch "$own/failover.conf"
@@ -242,6 +259,7 @@ case $1 in
   mount-filesystems) mount_filesystems ;;
   remove-hosts) remove_hosts ;;
   install-node) install_node "${@:3}" ;;
+  enable-tls) enable_tls ;;
   failover) failover "${@:3}" ;;
   join) failover group join --no-start <<<"$3" ;;
   setup) # Exit status 3 reports readiness warnings, which some shapes have.
@@ -263,6 +281,14 @@ case $1 in
   stop) inside pkill -INT -o -x postgres || [ $? = 1 ] ;;
   freeze) firewall add offline && signal_all STOP ;;
   resume) firewall delete offline && signal_all CONT && continue_commands ;;
+  liberty-pid) instance_pids --newest ;;
+  signal-instance) instance_pids | xargs kill "-$3" && { [ "$3" != CONT ] || continue_commands; } ;;
+  stop-instance)
+    kill "$(instance_pids --oldest)"
+    while instance_pids >/dev/null; do sleep 0.2; done
+    ;;
+  isolate-site) nft "add element ip campaign isolated_site { ${address%.*}.0/24 }" ;;
+  reconnect-site) nft flush set ip campaign isolated_site ;;
   block) firewall add "$3" ;;
   unblock) firewall delete "$3" ;;
   fill-disk) # A failed allocation keeps the space that it got. A server may free some at once.

@@ -2,6 +2,7 @@ package org.failoverdashboard.bench;
 
 import java.util.List;
 import org.failoverdashboard.bench.campaign.CampaignBench;
+import org.failoverdashboard.bench.campaign.LossLimitBench;
 import org.failoverdashboard.bench.failover.SummaryBench;
 import org.failoverdashboard.bench.history.HistoryBench;
 import org.failoverdashboard.bench.live.IdleBench;
@@ -27,6 +28,7 @@ public final class Bench {
       case "summary" -> SummaryBench.run(options, commandContext);
       case "three-regions" -> ThreeRegionsBench.run(options, commandContext);
       case "campaign" -> CampaignBench.run(options, commandContext);
+      case "loss-limit" -> LossLimitBench.run(options, commandContext);
       case "many-primaries" -> ManyPrimariesBench.run(options, commandContext);
       case "idle" -> IdleBench.run(options, commandContext);
       case "live" -> LiveBench.run(options, commandContext);

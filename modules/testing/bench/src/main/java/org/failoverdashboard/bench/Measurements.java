@@ -17,7 +17,8 @@ public final class Measurements {
    * @param part of the benchmark
    * @param target empty where the value is only reported
    */
-  record Figure(String part, String what, double value, String unit, String target, boolean met) {
+  public record Figure(
+      String part, String what, double value, String unit, String target, boolean met) {
     String formatLine() {
       String verdict = target.isEmpty() ? "" : target + (met ? "  met" : "  MISSED");
       return "%-8s %-52s %12s %-6s %s".formatted(part, what, formatNumber(value), unit, verdict);
@@ -65,6 +66,10 @@ public final class Measurements {
     return micros.getTotalCount() == 0 ? Double.NaN : micros.getValueAtPercentile(percentile) / 1e3;
   }
 
+  public List<Figure> figures() {
+    return List.copyOf(figures);
+  }
+
   public boolean meetsTargets() {
     return figures.stream().allMatch(Figure::met);
   }
@@ -75,7 +80,7 @@ public final class Measurements {
     ResultFile.report(context, name, result, "\n" + formatTable());
   }
 
-  String formatTable() {
+  public String formatTable() {
     return figures.stream()
         .map(figure -> figure.formatLine().stripTrailing() + "\n")
         .collect(Collectors.joining());

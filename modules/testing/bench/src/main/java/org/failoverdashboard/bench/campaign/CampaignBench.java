@@ -62,12 +62,13 @@ public final class CampaignBench {
             + (withEdits ? "" : " --no-edits")
             + (release.isEmpty() ? "" : " --release '" + release + "'")
             + (firstRound == 1 ? "" : " --from-round " + firstRound);
-    logs =
-        context
-            .repository()
-            .resolve(
-                "target/bench/campaign/"
-                    + context.time().now().toString().replaceAll("[-:]|\\..*", ""));
+    logs = logDirectory(context, "campaign");
+  }
+
+  /** Returns a new directory for each run. */
+  static Path logDirectory(CommandContext context, String benchmark) {
+    String time = context.time().now().toString().replaceAll("[-:]|\\..*", "");
+    return context.repository().resolve("target/bench/" + benchmark + "/" + time);
   }
 
   static final class Options {

@@ -104,11 +104,11 @@ record ClusterServers(Shape shape, List<Host> nodes) {
     return Set.copyOf(sql(node(primary)).numbers("select id from ledger"));
   }
 
-  private static SqlClient sql(Host node) {
+  static SqlClient sql(Host node) {
     return new SqlClient(() -> DriverManager.getConnection(url(node)));
   }
 
-  private static String url(Host node) {
+  static String url(Host node) {
     return Workers.url(node, 5432, "postgres", 30);
   }
 }

@@ -1,6 +1,5 @@
 package org.failoverdashboard.bench.campaign;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,7 +10,6 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.failoverdashboard.bench.campaign.Evidence.Fault;
 import org.failoverdashboard.bench.campaign.Evidence.Prediction;
@@ -52,17 +50,8 @@ final class FaultInjector {
     this.clients = clients;
     this.claims = claims;
     this.primary = primary;
-    leader = members(installation.get("/api/v1/instances"), it -> it.path("leads").asBoolean());
-    controlPrimary =
-        members(
-            installation.get("/api/v1/group").at("/group/members"),
-            it -> it.path("role").asText().equals("PRIMARY"));
-  }
-
-  private List<Host> members(JsonNode list, Predicate<JsonNode> filter) {
-    List<String> names =
-        list.valueStream().filter(filter).map(it -> it.path("name").asText()).toList();
-    return installation.members().stream().filter(member -> names.contains(member.name())).toList();
+    leader = installation.leader();
+    controlPrimary = installation.controlPrimary();
   }
 
   /** Returns when every fault has ended. */

@@ -16,6 +16,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -144,7 +145,7 @@ final class Installation implements AutoCloseable {
         .forEach(node -> change(node, it -> it.put("promotion", "manual")));
   }
 
-  private void change(String path, UnaryOperator<ObjectNode> edit) {
+  void change(String path, UnaryOperator<ObjectNode> edit) {
     await(
         "the change of " + path,
         () -> {
@@ -161,6 +162,18 @@ final class Installation implements AutoCloseable {
         .allMatch(member ->
             !get(member, "/health/ready").isMissingNode()
                 && (!isGroup() || get(member, "/api/v1/group").at("/group/tolerant").asBoolean()));
+  }
+
+  /** Empty if no instance is known to lead. */
+  List<Host> leader() {
+    return members(get("/api/v1/instances"), it -> it.path("leads").asBoolean());
+  }
+
+  /** Empty unless a group has a known primary. */
+  List<Host> controlPrimary() {
+    return members(
+        get("/api/v1/group").at("/group/members"),
+        it -> it.path("role").asText().equals("PRIMARY"));
   }
 
   /** Whether the control database acknowledges a change. The silence matches no alert. */
@@ -255,6 +268,12 @@ final class Installation implements AutoCloseable {
 
   List<Host> members() {
     return members;
+  }
+
+  private List<Host> members(JsonNode list, Predicate<JsonNode> filter) {
+    List<String> names =
+        list.valueStream().filter(filter).map(it -> it.path("name").asText()).toList();
+    return members.stream().filter(member -> names.contains(member.name())).toList();
   }
 
   Host haproxy() {

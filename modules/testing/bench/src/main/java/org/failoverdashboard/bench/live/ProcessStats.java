@@ -13,16 +13,16 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.launcher.LauncherException;
 
 /** Reads the CPU and memory usage of a process on Linux (proc_pid_stat(5)). */
-record ProcessStats(long pid, Time time) {
+public record ProcessStats(long pid, Time time) {
   /** The kernel counts in hundredths of a second for all who ask. */
   private static final double TICKS_PER_SECOND = 100;
 
   private static final Pattern HEAP_USED_PATTERN = Pattern.compile("used (\\d+)K");
 
   /** Processor time at a moment. */
-  record Moment(double cpuSeconds, long atNanos) {}
+  public record Moment(double cpuSeconds, long atNanos) {}
 
-  Moment snapshot() {
+  public Moment snapshot() {
     String statLine = readProcFile("stat");
     String[] statFields = statLine.substring(statLine.lastIndexOf(')') + 2).split(" ", -1);
     double cpuTicks = Double.parseDouble(statFields[11]) + Double.parseDouble(statFields[12]);
@@ -30,7 +30,7 @@ record ProcessStats(long pid, Time time) {
   }
 
   /** How many percent of one core it took since that moment. */
-  double cpuSince(Moment before) {
+  public double cpuSince(Moment before) {
     Moment now = snapshot();
     double elapsedSeconds = Duration.ofNanos(now.atNanos() - before.atNanos()).toNanos() / 1e9;
     return 100 * (now.cpuSeconds() - before.cpuSeconds()) / elapsedSeconds;
