@@ -145,7 +145,7 @@ install_node() {
 
 # The restart makes the standbys connect again, with TLS.
 enable_tls() {
-  as_postgres openssl req -x509 -newkey rsa:2048 -nodes -subj "/CN=$host" -keyout "$conf/server.key" -out "$conf/server.crt"
+  as_postgres openssl req -x509 -newkey rsa:2048 -nodes -days 365 -subj "/CN=$host" -keyout "$conf/server.key" -out "$conf/server.crt"
   printf '%s\n' 'ssl = on' "ssl_cert_file = '$conf/server.crt'" "ssl_key_file = '$conf/server.key'" | inside tee -a "$conf/postgresql.conf"
   inside pg_ctlcluster "$version" main restart
 }
