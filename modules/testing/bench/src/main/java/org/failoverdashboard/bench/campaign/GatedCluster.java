@@ -51,6 +51,8 @@ final class GatedCluster {
     Workers.inParallel(
         List.<Runnable>of(installation::start, () -> clusters.add(installServers(sandbox, shape))),
         Runnable::run);
+    // In production, host checks use the processors of other machines.
+    sandbox.run(List.of("suspend-host-checks"));
     // Setup is not measured, and takes many round trips.
     installation.protect(clusters);
     PacketDelay.start(List.of(90, 140, 65));
