@@ -60,11 +60,10 @@ final class LeaseGates {
         monitors.stream()
             .filter(it -> it.observations().cluster().policy().enforcesLossLimit())
             .toList();
-    for (ClusterMonitor monitor : List.copyOf(gates.keySet())) {
-      if (!bounded.contains(monitor)) {
-        gates.remove(monitor).interrupt();
-      }
-    }
+    gates.entrySet().stream()
+        .filter(it -> !bounded.contains(it.getKey()))
+        .forEach(it -> it.getValue().interrupt());
+    gates.keySet().retainAll(bounded);
     bounded.forEach(monitor -> gates.computeIfAbsent(monitor, this::start));
   }
 
