@@ -20,7 +20,6 @@ import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 final class GoalComparison {
   private static final String PART = "commits";
   private static final int CLIENTS = 50;
-  private static final Load FIXED_RATE = new Load(1_000, 100);
   private static final Load FULL_RATE = new Load(0, 100);
   private static final List<SynchronousGoal> GOALS = List.of(NODE, BOUNDED, REGION);
 
@@ -39,11 +38,13 @@ final class GoalComparison {
 
   private final GatedCluster cluster;
   private final CommandContext context;
+  private final Load fixedRate;
   private final Duration length;
   private final ProcessStats instance;
   private final List<Sample> samples = new ArrayList<>();
 
-  GoalComparison(GatedCluster cluster, Duration length) {
+  GoalComparison(GatedCluster cluster, int commitsPerSecond, Duration length) {
+    fixedRate = new Load(commitsPerSecond, FULL_RATE.rowBytes());
     this.cluster = cluster;
     this.length = length;
     context = cluster.context();
@@ -64,17 +65,17 @@ final class GoalComparison {
       }
     }
     GOALS.forEach(goal -> record(goal, measurements));
-    double bounded = total(BOUNDED, FIXED_RATE).micros(50);
+    double bounded = total(BOUNDED, fixedRate).micros(50);
     measurements.recordWithLimit(
         PART,
         "median of bounded minus that of node",
-        bounded - total(NODE, FIXED_RATE).micros(50),
+        bounded - total(NODE, fixedRate).micros(50),
         "µs",
         1_000);
     measurements.recordWithMinimum(
         PART,
         "median of region over that of bounded",
-        total(REGION, FIXED_RATE).micros(50) / bounded,
+        total(REGION, fixedRate).micros(50) / bounded,
         "times",
         20);
     measurements.recordWithMinimum(
@@ -87,7 +88,7 @@ final class GoalComparison {
 
   private List<Sample> measure(String label, SynchronousGoal goal) {
     cluster.clearRows();
-    Sample fixed = measure(goal, FIXED_RATE);
+    Sample fixed = measure(goal, fixedRate);
     Sample full = measure(goal, FULL_RATE);
     context
         .console()
@@ -125,10 +126,16 @@ final class GoalComparison {
   }
 
   private void record(SynchronousGoal goal, Measurements measurements) {
-    Sample fixed = total(goal, FIXED_RATE);
+    Sample fixed = total(goal, fixedRate);
     Sample full = total(goal, FULL_RATE);
     String label = goal.word() + ", fixed rate: ";
-    measurements.recordValue(PART, label + "commits", fixed.perSecond(), "/s");
+    if (goal == REGION) {
+      measurements.recordValue(PART, label + "commits", fixed.perSecond(), "/s");
+    } else {
+      // On a machine that cannot keep the rate, the latency is mostly the wait for a processor.
+      measurements.recordWithMinimum(
+          PART, label + "commits", fixed.perSecond(), "/s", 0.95 * fixedRate.commitsPerSecond());
+    }
     measurements.recordValue(PART, label + "median", fixed.micros(50), "µs");
     measurements.recordValue(PART, label + "p99", fixed.micros(99), "µs");
     measurements.recordValue(PART, label + "CPU of the instance", fixed.cpuPercent(), "%");

@@ -44,6 +44,10 @@ public final class LossLimitBench {
     @Option(names = "--seconds")
     Duration length = Duration.ofSeconds(10);
 
+    /** The commits a second at which it measures latency. */
+    @Option(names = "--rate")
+    int rate = 1_000;
+
     @Option(names = "--postgres")
     int postgres = 18;
   }
@@ -65,7 +69,7 @@ public final class LossLimitBench {
     try (Installation installation = new Installation(sandbox, List.of(1, 2, 3))) {
       GatedCluster cluster = GatedCluster.install(sandbox, installation, options.postgres);
       if (options.parts.contains(Part.COMMITS)) {
-        new GoalComparison(cluster, options.length).run(options.runs, measurements);
+        new GoalComparison(cluster, options.rate, options.length).run(options.runs, measurements);
       }
       if (options.parts.contains(Part.CHANGES)) {
         failures.addAll(new ChangesUnderLoad(cluster, measurements).run());
