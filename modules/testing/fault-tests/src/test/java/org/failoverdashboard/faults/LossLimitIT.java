@@ -142,7 +142,7 @@ class LossLimitIT {
   @Test
   @Tag("smoke")
   void isolatedSiteLosesAtMostTheLimitAndRejoins() throws SQLException {
-    addInstance("away");
+    addInstance("outside");
     try (WriteBurst burst = new WriteBurst(primary)) {
       lab.await("the burst is under way", () -> burst.acknowledgedBytes() > LIMIT);
 
@@ -169,7 +169,7 @@ class LossLimitIT {
   /** Only the failover's wait separates the two primaries here, because the lease is renewed. */
   @Test
   void promotionWaitsForAGateThatStillReachesTheDistantStandby() {
-    addInstance("away");
+    addInstance("outside");
     long isolatedNanos = lab.time.nanoTime();
 
     isolateHomeSite();
@@ -280,12 +280,12 @@ class LossLimitIT {
 
   /** The site keeps its clients and its gate. */
   private void isolateHomeSite() {
-    InstanceNetwork away = lab.instances().getLast().network();
+    InstanceNetwork outside = lab.instances().getLast().network();
     home.network().controlProxy().fault(LinkFault.SILENT);
     for (LabNode node : List.of(primary, local)) {
       node.replicationProxy().fault(distant.name(), LinkFault.SILENT);
       distant.replicationProxy().fault(node.name(), LinkFault.SILENT);
-      away.proxyTo(node).fault(LinkFault.SILENT);
+      outside.proxyTo(node).fault(LinkFault.SILENT);
     }
   }
 

@@ -12,7 +12,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * Renews a lease by asking one distant standby itself. The primary cannot be asked, because it
- * lists a standby that was cut off until {@code wal_sender_timeout}.
+ * lists an unreachable standby until {@code wal_sender_timeout}.
  */
 final class LeaseRenewer {
   private static final Duration RECONNECT_DELAY = Duration.ofMillis(500);
