@@ -51,6 +51,7 @@ failover() {
   [ -n "${CAMPAIGN_RELEASE-}" ] || program=("$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow "-Dfailover.repository=$repository"
     -cp "$launcher/classes:$launcher/lib/*" org.failoverdashboard.launcher.Main)
+  [[ $1 != start || ! -e $hosts/own-sessions ]] || program=(setsid bash -c "echo -15 >/proc/self/autogroup; exec \"\$@\"" - "${program[@]}")
   inside env FAILOVER_ADMIN_PASSWORD=fault-campaign FAILOVER_HTTP_HOST='*' FAILOVER_HTTP_PORT=9080 FAILOVER_TUNING=small \
     "FAILOVER_INSTANCE=$host" "FAILOVER_INSTANCE_REGION=region${address:5:1}" "FAILOVER_CONF=$own" "${program[@]}" "$@" --data $disk/instance
 }
@@ -260,6 +261,8 @@ case $1 in
   remove-hosts) remove_hosts ;;
   install-node) install_node "${@:3}" ;;
   suspend-host-checks) flock "$hosts/dba/key.pub" sleep infinity &>/dev/null & ;; # They all time out in limit_host_checks.
+  own-sessions) touch "$hosts/own-sessions" ;; # Each instance then has its own share of the processors.
+  set-nice) [ ! -e /proc/self/autogroup ] || echo "$3" >"/proc/$(instance_pids --newest)/autogroup" ;;
   enable-tls) enable_tls ;;
   failover) failover "${@:3}" ;;
   join) failover group join --no-start <<<"$3" ;;

@@ -48,6 +48,10 @@ public final class LossLimitBench {
     @Option(names = "--rate")
     int rate = 1_000;
 
+    /** One instance leaves more of the processors to the part commits. */
+    @Option(names = "--instances")
+    int instances = 3;
+
     @Option(names = "--postgres")
     int postgres = 18;
   }
@@ -60,13 +64,19 @@ public final class LossLimitBench {
       throw new LauncherException(
           "This benchmark has no PostgreSQL " + options.postgres + ". Use --postgres 15 or 18.");
     }
+    if (options.instances != 3
+        && (options.instances != 1 || !options.parts.equals(Set.of(Part.COMMITS)))) {
+      throw new LauncherException(
+          "This benchmark needs a group. Use --instances 3, or --instances 1 with --part commits.");
+    }
     Path logs = CampaignBench.logDirectory(context, "loss-limit");
     context.console().print("Setting up the hosts. Logs are in " + logs);
     Sandbox sandbox = new Sandbox(context, "campaign.sh", logs, Duration.ofMillis(500));
     Measurements measurements = new Measurements();
     List<IsolationRounds.Result> rounds = new ArrayList<>();
     List<String> failures = new ArrayList<>();
-    try (Installation installation = new Installation(sandbox, List.of(1, 2, 3))) {
+    try (Installation installation =
+        new Installation(sandbox, List.of(1, 2, 3).subList(0, options.instances))) {
       GatedCluster cluster = GatedCluster.install(sandbox, installation, options.postgres);
       if (options.parts.contains(Part.COMMITS)) {
         new GoalComparison(cluster, options.rate, options.length).run(options.runs, measurements);
@@ -87,6 +97,8 @@ public final class LossLimitBench {
           Map.of(
               "postgres",
               options.postgres,
+              "instances",
+              options.instances,
               "seed",
               options.seed,
               "figures",
