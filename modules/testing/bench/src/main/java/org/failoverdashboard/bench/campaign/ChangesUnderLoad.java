@@ -1,7 +1,7 @@
 package org.failoverdashboard.bench.campaign;
 
-import static org.failoverdashboard.regions.api.policy.SynchronousGoal.BOUNDED;
-import static org.failoverdashboard.regions.api.policy.SynchronousGoal.NODE;
+import static org.failoverdashboard.bench.campaign.Goal.BOUNDED;
+import static org.failoverdashboard.bench.campaign.Goal.NODE;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,21 +2,20 @@ package org.failoverdashboard.bench.campaign;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.failoverdashboard.bench.campaign.Shape.Durability;
 import org.failoverdashboard.bench.campaign.Shape.Manual;
 import org.failoverdashboard.bench.regions.PacketDelay;
 import org.failoverdashboard.bench.regions.Sandbox;
-import org.failoverdashboard.common.postgres.GatedList;
-import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 
 /**
  * The cluster of {@code bench loss-limit}. It has two nodes in each of two sites, so every primary
@@ -25,13 +24,15 @@ import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 final class GatedCluster {
   static final long LIMIT_BYTES = 4 << 20;
 
+  private static final String GATE = "failover-dashboard: gate ";
+  private static final Pattern QUOTED_NAME = Pattern.compile("\"([^\"]+)\"");
   private static final Duration READY_TIMEOUT = Duration.ofMinutes(6);
 
   private final Sandbox sandbox;
   private final Installation installation;
   private final ClusterServers servers;
   private final Claims claims;
-  private SynchronousGoal goal = SynchronousGoal.NODE;
+  private Goal goal = Goal.NODE;
   private long limitBytes;
   private Host primary;
 
@@ -74,11 +75,11 @@ final class GatedCluster {
   }
 
   /** Returns when the goal is in effect, with the default limit if it has one. */
-  void setGoal(SynchronousGoal newGoal) {
-    setGoal(newGoal, newGoal == SynchronousGoal.BOUNDED ? LIMIT_BYTES : 0);
+  void setGoal(Goal newGoal) {
+    setGoal(newGoal, newGoal == Goal.BOUNDED ? LIMIT_BYTES : 0);
   }
 
-  void setGoal(SynchronousGoal newGoal, long newLimitBytes) {
+  void setGoal(Goal newGoal, long newLimitBytes) {
     goal = newGoal;
     limitBytes = newLimitBytes;
     installation.change(
@@ -129,8 +130,9 @@ final class GatedCluster {
     if (!meetsGoal(setting)) {
       return "synchronous_standby_names is " + setting;
     }
-    Optional<String> gate = GatedList.parse(setting).map(GatedList::gateName);
-    if (gate.isPresent() && !streaming.contains(gate.get())) {
+    if (listedNames(setting)
+        .filter(it -> it.startsWith(GATE))
+        .anyMatch(it -> !streaming.contains(it))) {
       return "no gate confirms WAL";
     }
     if (!senders.stream().allMatch(Sender::tls)) {
@@ -166,13 +168,17 @@ final class GatedCluster {
     List<String> all = names(standbys());
     List<String> distant =
         names(standbys().stream().filter(it -> it.region() != primary.region()).toList());
-    if (goal == SynchronousGoal.BOUNDED) {
-      String local = all.stream().filter(it -> !distant.contains(it)).findFirst().orElseThrow();
-      return setting.equals(new GatedList(local, distant, limitBytes).setting());
-    }
-    return GatedList.parse(setting).isEmpty()
-        && Set.copyOf(ManagedStandbyNames.standbys(setting))
-            .equals(Set.copyOf(goal == SynchronousGoal.NODE ? all : distant));
+    boolean gated = goal == Goal.BOUNDED;
+    return setting.startsWith(gated ? "ANY 2" : "ANY 1")
+        && setting.contains(gated ? GATE + limitBytes + " " : GATE) == gated
+        && listedNames(setting)
+            .filter(all::contains)
+            .collect(Collectors.toSet())
+            .equals(Set.copyOf(goal == Goal.REGION ? distant : all));
+  }
+
+  private static Stream<String> listedNames(String setting) {
+    return QUOTED_NAME.matcher(setting).results().map(it -> it.group(1));
   }
 
   /** Keeps the table, and the WAL that a rewind reads, from growing with each measurement. */

@@ -1,8 +1,8 @@
 package org.failoverdashboard.bench.campaign;
 
-import static org.failoverdashboard.regions.api.policy.SynchronousGoal.BOUNDED;
-import static org.failoverdashboard.regions.api.policy.SynchronousGoal.NODE;
-import static org.failoverdashboard.regions.api.policy.SynchronousGoal.REGION;
+import static org.failoverdashboard.bench.campaign.Goal.BOUNDED;
+import static org.failoverdashboard.bench.campaign.Goal.NODE;
+import static org.failoverdashboard.bench.campaign.Goal.REGION;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,14 +14,13 @@ import org.failoverdashboard.bench.campaign.LoadClients.Load;
 import org.failoverdashboard.bench.live.ProcessStats;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 
 /** Measures commit latency and throughput under the goals node, bounded and region. */
 final class GoalComparison {
   private static final String PART = "commits";
   private static final int CLIENTS = 50;
   private static final Load FULL_RATE = new Load(0, 100);
-  private static final List<SynchronousGoal> GOALS = List.of(NODE, BOUNDED, REGION);
+  private static final List<Goal> GOALS = List.of(NODE, BOUNDED, REGION);
 
   /** For the logins, and for TCP to adapt to a new rate. */
   private static final Duration RAMP_UP = Duration.ofSeconds(2);
@@ -30,7 +29,7 @@ final class GoalComparison {
    * @param cpuPercent of one core, for the instance in the primary's site
    */
   private record Sample(
-      SynchronousGoal goal, Load load, Histogram micros, double perSecond, double cpuPercent) {
+      Goal goal, Load load, Histogram micros, double perSecond, double cpuPercent) {
     double micros(int percentile) {
       return (double) micros.getValueAtPercentile(percentile);
     }
@@ -65,7 +64,7 @@ final class GoalComparison {
     measure("warm-up", BOUNDED);
     for (int run = 0; run < runs; run++) {
       for (int i = 0; i < GOALS.size(); i++) {
-        SynchronousGoal goal = GOALS.get((run + i) % GOALS.size());
+        Goal goal = GOALS.get((run + i) % GOALS.size());
         cluster.setGoal(goal);
         samples.addAll(measure("run " + (run + 1), goal));
       }
@@ -93,7 +92,7 @@ final class GoalComparison {
         80);
   }
 
-  private List<Sample> measure(String label, SynchronousGoal goal) {
+  private List<Sample> measure(String label, Goal goal) {
     cluster.clearRows();
     Sample fixed = measure(goal, fixedRate);
     Sample full = measure(goal, FULL_RATE);
@@ -112,7 +111,7 @@ final class GoalComparison {
     return List.of(fixed, full);
   }
 
-  private Sample measure(SynchronousGoal goal, Load load) {
+  private Sample measure(Goal goal, Load load) {
     LoadClients clients = LoadClients.start(cluster.primary(), CLIENTS, load).awaitCommit();
     context.pause(RAMP_UP);
     ProcessStats.Moment start = instance.snapshot();
@@ -132,7 +131,7 @@ final class GoalComparison {
         goal, load, micros, micros.getTotalCount() * 1e9 / (end - start.atNanos()), cpuPercent);
   }
 
-  private void record(SynchronousGoal goal, Measurements measurements) {
+  private void record(Goal goal, Measurements measurements) {
     Sample fixed = total(goal, fixedRate);
     Sample full = total(goal, FULL_RATE);
     String label = goal.word() + ", fixed rate: ";
@@ -151,7 +150,7 @@ final class GoalComparison {
     measurements.recordValue(PART, label + "CPU of the instance", full.cpuPercent(), "%");
   }
 
-  private Sample total(SynchronousGoal goal, Load load) {
+  private Sample total(Goal goal, Load load) {
     List<Sample> runs =
         samples.stream().filter(it -> it.goal() == goal && it.load().equals(load)).toList();
     Histogram micros = new Histogram(3);

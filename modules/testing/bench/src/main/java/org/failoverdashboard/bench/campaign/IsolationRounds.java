@@ -12,10 +12,8 @@ import java.util.stream.Stream;
 import org.failoverdashboard.bench.Measurements;
 import org.failoverdashboard.bench.campaign.IsolationPlan.Freeze;
 import org.failoverdashboard.bench.campaign.IsolationVerdict.Fork;
-import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.launcher.CommandContext;
-import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 
 /** Isolates the primary's site under load, round after round, so that the sites take turns. */
 final class IsolationRounds {
@@ -88,7 +86,7 @@ final class IsolationRounds {
   /** Stops early if the cluster does not heal. */
   void play(int firstRound, int rounds, Consumer<Result> results) {
     cluster.retainWal(RETAINED_WAL_BYTES);
-    cluster.setGoal(SynchronousGoal.BOUNDED);
+    cluster.setGoal(Goal.BOUNDED);
     for (int round = firstRound; round < firstRound + rounds; round++) {
       Result result = play(round);
       results.accept(result);
@@ -198,7 +196,9 @@ final class IsolationRounds {
     String history =
         sql.text("select pg_read_file('pg_wal/%08X.history')".formatted(timelineOf(sql)));
     return new Fork(
-        Lsn.parse(Installation.find("(?m)^" + oldTimeline + "\t(\\S+)", history)).bytes(),
+        sql.number(
+            "select ('%s'::pg_lsn - '0/0')::bigint"
+                .formatted(Installation.find("(?m)^" + oldTimeline + "\t(\\S+)", history))),
         // A promoted server keeps this value.
         sql.number("select (pg_last_wal_receive_lsn() - '0/0')::bigint"),
         cluster.storedIds());
