@@ -99,37 +99,16 @@ public final class Failover {
             stepTimeouts);
   }
 
-  /** Queries the upstream of each standby. This changes nothing and needs no claim. */
-  public static ParallelExecutor.Pending<NodeOperations.Upstream> prefetchUpstreams(
-      PreFailoverTopology preFailoverTopology,
-      NodeOperations nodeOperations,
-      ParallelExecutor parallelExecutor) {
-    return parallelExecutor.begin(
-        FailoverStandbys.detachableStandbys(preFailoverTopology).toList(),
-        nodeOperations::upstream);
-  }
-
   /**
    * Starts a newly claimed failover, unless another failover manager has appeared on the standbys.
-   *
-   * @param upstreams queried while the claim was recorded
    */
-  public FailoverResult begin(ParallelExecutor.Pending<NodeOperations.Upstream> upstreams)
-      throws InterruptedException {
+  public FailoverResult begin(UpstreamQueries upstreams) throws InterruptedException {
     standbys.usePrefetched(upstreams);
-    String externalManager =
-        upstreams.await().values().stream()
-            .filter(upstream -> topology().matchesSystemIdentifier(upstream.database()))
-            .map(NodeOperations.Upstream::manager)
-            .filter(name -> !name.isEmpty())
-            .findFirst()
-            .orElse(null);
-    return externalManager == null
+    Optional<String> reason =
+        UpstreamQueries.managedElsewhere(topology(), upstreams.prompt().await());
+    return reason.isEmpty()
         ? resume(FailoverProgress.NONE)
-        : abandonWithoutRollback(
-            null,
-            MANAGED_ELSEWHERE_RULE,
-            externalManager + " is running on the standbys and manages failover");
+        : abandonWithoutRollback(null, MANAGED_ELSEWHERE_RULE, reason.get());
   }
 
   /**
@@ -262,10 +241,22 @@ public final class Failover {
     if (!hooks.defersSqlFence()) {
       formerPrimaryFencer.tryToFence();
     }
-    detachAllStandbys();
-    CandidateSelector.Choice selected =
-        standbys.selectCandidate(provenDead && !topology().mayLive());
-    long selectedNanos = time.nanoTime();
+    standbys.detachAll(prepareDetach());
+    long detachedNanos = time.nanoTime();
+    Map<Node, NodeOperations.Upstream> lateUpstreams = standbys.awaitLateUpstreams();
+    Optional<String> managedElsewhere = UpstreamQueries.managedElsewhere(topology(), lateUpstreams);
+    if (managedElsewhere.isPresent()) {
+      return abandon(MANAGED_ELSEWHERE_RULE, managedElsewhere.get());
+    }
+    if (!lateUpstreams.isEmpty()) {
+      standbys.startDetach(standbys.recordDetachIntent(lateUpstreams)).await();
+    }
+    boolean primaryStopped = provenDead && !topology().mayLive();
+    CandidateSelector.Choice selected = standbys.selectCandidate(primaryStopped);
+    // If the primary has stopped, the selection may have paused further standbys.
+    if (primaryStopped || !lateUpstreams.isEmpty()) {
+      detachedNanos = time.nanoTime();
+    }
     CandidateSelector.Choice first = approve(selected, provenDead);
     CandidateSelector.Choice choice = first;
     if (first instanceof CandidateSelector.Choice.Promote promote) {
@@ -280,7 +271,7 @@ public final class Failover {
       // A position that became final only during the replay wait may have renewed the lease.
       boolean finalFromStart =
           first instanceof CandidateSelector.Choice.Promote(Node _, DataLoss.Bounded _);
-      awaitGateLease(promote.loss(), finalFromStart ? selectedNanos : time.nanoTime());
+      awaitGateLease(promote.loss(), finalFromStart ? detachedNanos : time.nanoTime());
     }
     return switch (choice.equals(first) ? choice : approve(choice, provenDead)) {
       case CandidateSelector.Choice.Promote promote -> finish(promote.node(), promote.loss());
@@ -305,10 +296,6 @@ public final class Failover {
     if (loss.isAtRisk() && topology().waited().gatedList().isPresent() && remaining.isPositive()) {
       time.sleep(remaining);
     }
-  }
-
-  private void detachAllStandbys() throws FailoverLogException, InterruptedException {
-    standbys.detachAll(prepareDetach());
   }
 
   /** Records the intent to detach the reachable standbys, and returns them. */

@@ -54,7 +54,7 @@ final class FailoverStandbys {
   private final Map<NodeId, StandbyPosition> positions = new ConcurrentHashMap<>();
   private final Set<NodeId> excludedNodes = new HashSet<>();
   private final Set<NodeId> followersOfExcluded = ConcurrentHashMap.newKeySet();
-  private ParallelExecutor.@Nullable Pending<NodeOperations.Upstream> prefetchedUpstreams;
+  private @Nullable UpstreamQueries prefetchedUpstreams;
   private final AtomicInteger candidateProgress = new AtomicInteger();
   private int promotedTimeline;
   private List<Node> lateFollowers = List.of();
@@ -81,7 +81,7 @@ final class FailoverStandbys {
   }
 
   /** Uses upstreams that were queried while the claim was recorded, which saves a round trip. */
-  void usePrefetched(ParallelExecutor.Pending<NodeOperations.Upstream> prefetched) {
+  void usePrefetched(UpstreamQueries prefetched) {
     prefetchedUpstreams = prefetched;
   }
 
@@ -331,21 +331,32 @@ final class FailoverStandbys {
     return preFailoverTopology.standbys().stream().filter(node -> !node.maintenance());
   }
 
+  private List<Node> remainingStandbys() {
+    return detachableStandbys(topology()).filter(it -> !excludedNodes.contains(it.id())).toList();
+  }
+
   /**
    * Records the upstream of each reachable standby with the intent to detach it, and returns those
    * standbys.
    */
   Collection<Node> recordDetachIntent() throws FailoverLogException, InterruptedException {
-    List<Node> standbys =
-        detachableStandbys(topology()).filter(node -> !excludedNodes.contains(node.id())).toList();
-    ParallelExecutor.Pending<NodeOperations.Upstream> pendingUpstreams =
+    return recordDetachIntent(
         prefetchedUpstreams == null
-            ? executor.begin(standbys, nodeOperations::upstream)
-            : prefetchedUpstreams;
+            ? executor.begin(remainingStandbys(), nodeOperations::upstream).await()
+            : prefetchedUpstreams.prompt().await());
+  }
+
+  /** Returns the prefetched upstreams that {@link #recordDetachIntent()} did not wait for. */
+  Map<Node, NodeOperations.Upstream> awaitLateUpstreams() throws InterruptedException {
+    UpstreamQueries queries = prefetchedUpstreams;
     prefetchedUpstreams = null;
-    Map<Node, NodeOperations.Upstream> upstreamsByNode =
-        new LinkedHashMap<>(pendingUpstreams.await());
-    upstreamsByNode.keySet().retainAll(standbys);
+    return queries == null ? Map.of() : queries.late().await();
+  }
+
+  Collection<Node> recordDetachIntent(Map<Node, NodeOperations.Upstream> responses)
+      throws FailoverLogException {
+    Map<Node, NodeOperations.Upstream> upstreamsByNode = new LinkedHashMap<>(responses);
+    upstreamsByNode.keySet().retainAll(remainingStandbys());
     Map<Node, String> now = new LinkedHashMap<>();
     upstreamsByNode.forEach((node, upstream) -> {
       systemIdentifiers.put(node.id(), upstream.database());
@@ -406,7 +417,7 @@ final class FailoverStandbys {
     }
   }
 
-  /** Queries a standby that {@link #recordDetachIntent} skipped, and returns the reason. */
+  /** Queries a standby that {@link #recordDetachIntent()} skipped, and returns the reason. */
   String notDetachedReason(Node standby) {
     try {
       requireSameCluster(standby);

@@ -257,10 +257,8 @@ final class FailoverResumer {
                       ? failover
                           .continuing(claim)
                           .begin(
-                              Failover.prefetchUpstreams(
-                                  claim.topology(),
-                                  supervisorContext.servers(),
-                                  supervisorContext.together()))
+                              supervisorContext.queryUpstreams(
+                                  claim.topology(), observed.observations()))
                       : failover.continuing(claim).resume(progress));
       case UNPROVED -> {
         if (progress.upstreams().isEmpty()) {

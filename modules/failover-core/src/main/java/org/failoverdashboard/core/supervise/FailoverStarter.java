@@ -12,8 +12,7 @@ import org.failoverdashboard.core.plan.Failover;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverResult;
-import org.failoverdashboard.core.plan.NodeOperations;
-import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.UpstreamQueries;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -46,9 +45,8 @@ record FailoverStarter(
       throws InterruptedException {
     PreFailoverTopology preFailoverTopology = DecisionFacts.topology(snapshot).orElseThrow();
     // Query the standbys while the incident is being recorded.
-    ParallelExecutor.Pending<NodeOperations.Upstream> upstreams =
-        Failover.prefetchUpstreams(
-            preFailoverTopology, supervisorContext.servers(), supervisorContext.together());
+    UpstreamQueries upstreams =
+        supervisorContext.queryUpstreams(preFailoverTopology, snapshot.observations());
     OpenIncident open =
         supervisedCluster.confirmed(
             snapshot, ReadinessRules.withEmptiedTables(decision, preflightChecks.cached(cluster)));

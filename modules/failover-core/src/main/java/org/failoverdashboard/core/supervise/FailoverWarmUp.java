@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Lsn;
@@ -24,6 +25,7 @@ import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverOptions;
+import org.failoverdashboard.core.plan.UpstreamQueries;
 import org.failoverdashboard.core.supervise.fleet.FailoverQueue;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
@@ -94,7 +96,8 @@ final class FailoverWarmUp {
     NodeOperations nodeOperations = new NoOpNodeOperations(preFailoverTopology);
     return createFailover(
             createClaim(preFailoverTopology, null), nodeOperations, parallelExecutor, time)
-        .begin(Failover.prefetchUpstreams(preFailoverTopology, nodeOperations, parallelExecutor));
+        .begin(
+            UpstreamQueries.start(preFailoverTopology, Set.of(), nodeOperations, parallelExecutor));
   }
 
   /** Rehearses a switchover to that standby. */

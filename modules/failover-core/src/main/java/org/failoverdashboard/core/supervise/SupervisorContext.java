@@ -1,8 +1,11 @@
 package org.failoverdashboard.core.supervise;
 
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.plan.Failover;
 import org.failoverdashboard.core.plan.FailoverAdvisor;
 import org.failoverdashboard.core.plan.FailoverClaim;
@@ -14,12 +17,15 @@ import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverListener;
+import org.failoverdashboard.core.plan.UpstreamQueries;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** The dependencies through which a cluster's supervisor performs all I/O. */
 public record SupervisorContext(
@@ -82,6 +88,15 @@ public record SupervisorContext(
   Failover createFailover(
       FailoverClaim claim, FailoverListener report, FailoverAdvisor failoverAdvisor) {
     return new Failover(claim, servers, records, together, report, failoverAdvisor, time, timeouts);
+  }
+
+  UpstreamQueries queryUpstreams(PreFailoverTopology topology, ClusterObservations observations) {
+    Set<NodeId> unresponsive =
+        observations.nodes().stream()
+            .filter(it -> it.failure().isPresent())
+            .map(it -> it.node().id())
+            .collect(Collectors.toSet());
+    return UpstreamQueries.start(topology, unresponsive, servers, together);
   }
 
   Switchover createSwitchover(

@@ -6,8 +6,12 @@ import static org.failoverdashboard.core.plan.Results.assertCompleted;
 import static org.failoverdashboard.core.plan.Results.suspended;
 
 import java.time.Duration;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -123,8 +127,7 @@ final class FailoverTest extends DeadPrimary {
     world.server("gamma").database = sameSystemId ? "db" : "another";
     cluster.maxLossBytes(1);
 
-    FailoverResult end =
-        failover().begin(Failover.prefetchUpstreams(cluster.topology(), world, world));
+    FailoverResult end = failover().begin(queryUpstreams());
 
     assertThat(end)
         .isInstanceOf(
@@ -134,13 +137,44 @@ final class FailoverTest extends DeadPrimary {
     }
   }
 
+  @Test
+  void promotesStandbyThatRespondsAfterAFailedProbe() throws InterruptedException {
+    world.server("gamma").position = 1010;
+
+    FailoverResult end = failover().begin(queryUpstreams("gamma"));
+
+    assertThat(end).isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
+    assertThat(world.server("beta").upstream).isEqualTo("host=gamma");
+    assertThat(world.publishedLossless).isTrue();
+  }
+
+  @Test
+  void rollsBackWhenAStandbyWithAFailedProbeReportsAnotherManager() throws InterruptedException {
+    world.server("gamma").manager = "Patroni";
+    cluster.maxLossBytes(1);
+
+    FailoverResult end = failover().begin(queryUpstreams("gamma"));
+
+    assertThat(end)
+        .isInstanceOfSatisfying(
+            FailoverResult.Abandoned.class,
+            it -> assertThat(it.rule()).isEqualTo(Failover.MANAGED_ELSEWHERE_RULE));
+    assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
+    assertThat(world.log).contains("cut beta").doesNotContain("cut gamma");
+  }
+
+  private UpstreamQueries queryUpstreams(String... unresponsive) {
+    Set<NodeId> ids =
+        Stream.of(unresponsive).map(it -> cluster.node(it).id()).collect(Collectors.toSet());
+    return UpstreamQueries.start(cluster.topology(), ids, world, world);
+  }
+
   /** A node in maintenance may be unresponsive, so the failover does not wait for it. */
   @Test
   void queriesUpstreamOnceForEachStandbyNotInMaintenance() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
 
-    FailoverResult end =
-        failover().begin(Failover.prefetchUpstreams(cluster.topology(), world, world));
+    FailoverResult end = failover().begin(queryUpstreams());
 
     assertCompleted(end);
     assertThat(world.queriedNodes).containsExactly("beta");

@@ -150,6 +150,24 @@ final class LossLimitScenariosTest {
     }
   }
 
+  /** Its query times out while the lease ends. */
+  @Test
+  void unreachableLocalStandbyDoesNotDelayTheFailover() {
+    assertThat(timeToPromotion(threeNodes(LARGE_LIMIT)))
+        .isCloseTo(
+            timeToPromotion(cluster(LARGE_LIMIT, CONTINUE, "home", "away")),
+            Duration.ofMillis(500));
+  }
+
+  private static Duration timeToPromotion(ClusterSpec spec) {
+    try (Stage stage = stage(spec)) {
+      long startNanos = stage.simulationRun.scheduler().now();
+      isolate(stage);
+      stage.runUntil("a standby is promoted", () -> !stage.primary().equals("orders-1"));
+      return Duration.ofNanos(stage.simulationRun.scheduler().now() - startNanos);
+    }
+  }
+
   @Test
   void crashLosesNothingAndSkipsTheWaitIfBothStandbysRespond() {
     try (Stage stage = stage(threeNodes(LARGE_LIMIT))) {
