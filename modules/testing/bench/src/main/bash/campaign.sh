@@ -62,7 +62,7 @@ mount_filesystems() {
   hostname "$host"
   mount -t proc proc /proc
   mount -t overlay -o "lowerdir=/etc,upperdir=$own/etc,workdir=$own/work" overlay /etc
-  mount -o loop,discard "$own/disk" $disk
+  if [ -d "$own/disk" ]; then mount --bind "$own/disk" $disk; else mount -o loop,discard "$own/disk" $disk; fi
   mount --bind "$logs" /var/log/postgresql
   mount --bind "$own/bin" /usr/local/bin
   if [ ! -x "$programs/bin/postgres" ] && [ -n "$version" ]; then
@@ -96,7 +96,8 @@ power_off() {
   inside fsfreeze -u $disk 2>/dev/null || true
   [[ $host != member* ]] || inside find $disk -maxdepth 5 -name '*.log' -exec cp --backup=numbered -t /var/log/postgresql {} + || true
   # shellcheck disable=SC2016 # Perl's variables
-  inside perl -e 'open(my $disk, "<", shift) or die $!; my $mode = pack("I", 2); ioctl($disk, 0x8004587D, $mode) or die $!' $disk
+  [ -d "$own/disk" ] ||
+    inside perl -e 'open(my $disk, "<", shift) or die $!; my $mode = pack("I", 2); ioctl($disk, 0x8004587D, $mode) or die $!' $disk
   ip link delete "$host"
   kill -KILL "$(<"$own/pid")"
   continue_commands
@@ -252,8 +253,12 @@ case $1 in
     printf '%s\n' '127.0.0.1 localhost' "$3 $host" >"$own/etc/hosts"
     # Edits use these names as another spelling of a node's address.
     for node in {1..3}.{11..85}; do echo "10.0.$node db-${node/./-}"; done >>"$own/etc/hosts"
-    truncate -s 3G "$own/disk"
-    mkfs.ext4 -q -m 0 -N 40000 -J size=16 "$own/disk"
+    if [ -e "$hosts/plain-disks" ]; then
+      mkdir "$own/disk"
+    else
+      truncate -s 3G "$own/disk"
+      mkfs.ext4 -q -m 0 -N 40000 -J size=16 "$own/disk"
+    fi
     exec "$script" boot "$host"
     ;;
   boot) boot ;;
@@ -262,6 +267,7 @@ case $1 in
   install-node) install_node "${@:3}" ;;
   suspend-host-checks) flock "$hosts/dba/key.pub" sleep infinity &>/dev/null & ;; # They all time out in limit_host_checks.
   own-sessions) touch "$hosts/own-sessions" ;; # Each instance then has its own share of the processors.
+  plain-disks) touch "$hosts/plain-disks" ;; # Directories in memory. A flush needs no processor time, and no disk fault works.
   set-nice) [ ! -e /proc/self/autogroup ] || echo "$3" >"/proc/$(instance_pids --newest)/autogroup" ;;
   enable-tls) enable_tls ;;
   failover) failover "${@:3}" ;;

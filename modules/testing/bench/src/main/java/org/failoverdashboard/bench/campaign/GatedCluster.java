@@ -49,6 +49,7 @@ final class GatedCluster {
         new Shape(
             1, version, List.of(1, 1, 2, 2), Durability.NODE_OR_CONTINUE, Set.of(), Manual.NONE);
     sandbox.run(List.of("own-sessions"));
+    sandbox.run(List.of("plain-disks"));
     List<ClusterServers> clusters = new CopyOnWriteArrayList<>();
     Workers.inParallel(
         List.<Runnable>of(installation::start, () -> clusters.add(installServers(sandbox, shape))),
