@@ -46,7 +46,10 @@ final class PrimaryVerifier {
   /** A pause in response to lost data must not make that loss look deliberate. */
   private @Nullable Instant classifiedStartTime;
 
-  /** The last state before a deliberate change, which the observations no longer have. */
+  /**
+   * The last state before a deliberate change, which the observations no longer have. A restore
+   * replaces it there, because the server first responds in recovery.
+   */
   private @Nullable ServerState stateBeforeChange;
 
   /** The highest position that a standby was seen to replay from the accepted postmaster. */
@@ -74,11 +77,18 @@ final class PrimaryVerifier {
   ClusterObservations afterProbe(
       ClusterObservations observations, Observation probe, long nowNanos) {
     ServerState state = probe.answer().filter(it -> !it.inRecovery()).orElse(null);
-    if (state == null || observations.managedExternally() || observations.successor() != null) {
+    ServerState last = observations.primary().flatMap(NodeObservations::lastKnown).orElse(null);
+    boolean wasInRecovery = last != null && last.inRecovery() && stateBeforeChange != null;
+    ServerState before = last == null || wasInRecovery ? stateBeforeChange : last;
+    if (observations.managedExternally() || observations.successor() != null) {
       return observations.withVerification(null).after(probe);
     }
-    ServerState before =
-        observations.primary().flatMap(NodeObservations::lastKnown).orElse(stateBeforeChange);
+    if (state == null) {
+      if (probe.answer().isPresent() && last != null && !last.inRecovery()) {
+        stateBeforeChange = last;
+      }
+      return observations.withVerification(null).after(probe);
+    }
     boolean restarted = before != null && !before.startedAt().equals(state.startedAt());
     String rejectionReason =
         previousRejection(observations, state)
@@ -100,7 +110,8 @@ final class PrimaryVerifier {
               () -> observations.withVerification(replayVerifier.state(nowNanos)).after(probe));
     }
     deliberateReplacement |=
-        isUpgradedOrRestored(observations, state)
+        wasInRecovery
+            || isUpgradedOrRestored(observations, state)
             || replayVerifier.hasRejected()
             || (!state.startedAt().equals(classifiedStartTime)
                 && isUnderManualControl(observations));
@@ -244,10 +255,12 @@ final class PrimaryVerifier {
       return Optional.empty();
     }
     List<NodeObservations> matchingStandbys =
-        standbys(observations).filter(node -> findHistoryMismatch(node, state).isEmpty()).toList();
+        standbys(observations)
+            .filter(node -> findMismatch(observations, node, state).isEmpty())
+            .toList();
     return matchingStandbys.isEmpty()
         ? standbys(observations)
-            .flatMap(node -> findHistoryMismatch(node, state).stream())
+            .flatMap(node -> findMismatch(observations, node, state).stream())
             .findFirst()
         : verifyPosition(
             matchingStandbys.stream()
@@ -255,6 +268,24 @@ final class PrimaryVerifier {
                 .toList(),
             null,
             state);
+  }
+
+  /**
+   * A lossy failover can leave standbys beyond the fork too. A restore differs in that the server
+   * started after their last commit, and that the cluster is paused for it.
+   */
+  private static Optional<String> findMismatch(
+      ClusterObservations observations, NodeObservations node, ServerState primary) {
+    ServerState standby = lastState(node);
+    boolean restored =
+        isUnderManualControl(observations)
+            && standby.timeline() < primary.timeline()
+            && ReplayVerifier.holdsOlderWal(standby, primary);
+    return restored
+        ? Optional.of(
+            "it started with WAL up to %s, but %s has WAL up to %s"
+                .formatted(primary.startPosition(), node.node().name(), standby.replayed()))
+        : findHistoryMismatch(node, primary);
   }
 
   /**

@@ -155,7 +155,7 @@ final class ReplayVerifier {
    * than that start. This needs no probe from before the restart. It is no proof by itself, because
    * an idle primary writes WAL without commits.
    */
-  private static boolean holdsOlderWal(ServerState standby, ServerState primary) {
+  static boolean holdsOlderWal(ServerState standby, ServerState primary) {
     Instant lastCommitAt = standby.recovery() == null ? null : standby.recovery().lastCommitAt();
     Lsn start = primary.startPosition();
     return lastCommitAt != null

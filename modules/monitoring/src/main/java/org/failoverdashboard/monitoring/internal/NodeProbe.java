@@ -223,7 +223,7 @@ final class NodeProbe {
         inRecovery ? parseRecovery(row, replayLsn) : null,
         parseExemptions(row.getArray(26)),
         null,
-        before == null ? parseStartPosition(row) : before.startPosition());
+        before == null || before.inRecovery() ? parseStartPosition(row) : before.startPosition());
   }
 
   private static ReplayProgress parseRecovery(ResultSet row, Lsn replayed) throws SQLException {

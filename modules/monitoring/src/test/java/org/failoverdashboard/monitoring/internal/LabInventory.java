@@ -14,6 +14,7 @@ import org.failoverdashboard.regions.api.policy.Policy;
 /** The inventory of one lab cluster whose first node is the published primary. */
 final class LabInventory extends FixedInventory {
   private volatile Policy policy;
+  private volatile boolean paused;
   private volatile Credentials credentials;
   private volatile ServerTls tls = ServerTls.PREFERRED;
 
@@ -27,7 +28,14 @@ final class LabInventory extends FixedInventory {
 
   @Override
   public List<Cluster> clusters() {
-    return List.of(super.clusters().getFirst().with(policy));
+    Cluster it = super.clusters().getFirst();
+    return List.of(
+        new Cluster(
+            it.id(), it.name(), policy, it.nodes(), it.term(), it.primary(), paused, it.version()));
+  }
+
+  void pause() {
+    paused = true;
   }
 
   void setPolicy(Policy other) {

@@ -13,6 +13,7 @@ import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -72,6 +73,51 @@ class RestartedPrimaryIT {
     assertRejected("cannot replay its WAL");
   }
 
+  @Test
+  void pointInTimeRestoreIsRejectedAfterItsRecovery() throws Exception {
+    restoreSnapshot(StopMode.FAST);
+
+    recoverAndPromote(5_000);
+
+    assertRejected("it started with WAL up to");
+    assertThat(monitored.diagnoses())
+        .doesNotContain(Kind.HEALTHY, Kind.DEGRADED, Kind.COMMITS_STALLED);
+    monitored.inventory.pause();
+    monitored.replaceInstance();
+    monitored.await(view -> view.diagnosis().evidence().contains("was upgraded or restored"));
+  }
+
+  @Test
+  void primaryThatRecoversAllItsWalIsAccepted() throws Exception {
+    insert(100);
+    awaitReplication();
+    stopUnobserved(StopMode.IMMEDIATE);
+
+    recoverAndPromote(100);
+
+    awaitReplication();
+    assertThat(monitored.view().primaryLacksData()).isFalse();
+  }
+
+  /** As with {@code recovery_target_action = pause}, the server is first probed in recovery. */
+  private void recoverAndPromote(int rows) throws Exception {
+    Files.createFile(primary.dataDirectory().resolve("standby.signal"));
+    primary.start();
+    monitored.primary().clientProxy().heal();
+    monitored.await(_ ->
+        observations()
+            .primary()
+            .orElseThrow()
+            .current()
+            .filter(ServerState::inRecovery)
+            .isPresent());
+    monitored.resetAndMarkTime();
+    monitored.execute(monitored.primary(), "select pg_promote()");
+    insert(rows);
+    monitored.await(_ ->
+        observations().primary().orElseThrow().current().filter(ServerState::inRecovery).isEmpty());
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"FAST", "IMMEDIATE"})
   void ordinaryRestartsAreNeverRejected(StopMode mode) {
@@ -105,6 +151,12 @@ class RestartedPrimaryIT {
   }
 
   private void restoreSnapshotAndWritePastStandbys(StopMode snapshotMode) throws Exception {
+    restoreSnapshot(snapshotMode);
+    primary.start();
+    insert(5_000);
+  }
+
+  private void restoreSnapshot(StopMode snapshotMode) throws Exception {
     Path data = primary.dataDirectory();
     Path snapshot = data.resolveSibling("snapshot");
     // WAL is sent in chunks from the segment's start. A short rest would pass for a partial record.
@@ -120,8 +172,6 @@ class RestartedPrimaryIT {
     stopUnobserved(StopMode.IMMEDIATE);
     Files.move(data, data.resolveSibling("lost"));
     Files.move(snapshot, data);
-    primary.start();
-    insert(5_000);
   }
 
   private void stopUnobserved(StopMode mode) {
