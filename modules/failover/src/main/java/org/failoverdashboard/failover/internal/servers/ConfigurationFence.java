@@ -42,6 +42,10 @@ record ConfigurationFence(NodeSql sql) {
 
   private static final String UNSET_LEVEL = "unset";
 
+  /** Matches the sessions of Failover Dashboard's instances. */
+  static final String INSTANCES_CONDITION =
+      "usename = session_user and application_name = 'failover-dashboard'";
+
   /**
    * Matches client sessions other than ours and the guard's. Sessions that are still authenticating
    * are skipped: only a superuser can terminate them (PostgreSQL's signalfuncs.c), and they load
@@ -50,9 +54,10 @@ record ConfigurationFence(NodeSql sql) {
   static final String CLIENTS_CONDITION =
       """
       backend_type = 'client backend' and pid <> pg_backend_pid() and usesysid is not null
-        and not (usename = session_user and application_name = 'failover-dashboard')
+        and not (%s)
         and not (application_name = 'failover-guard' and client_addr is null)\
-      """;
+      """
+          .formatted(INSTANCES_CONDITION);
 
   /** Matches the apply workers of logical replication, pglogical and spock. */
   static final String APPLY_WORKERS_CONDITION =

@@ -62,7 +62,8 @@ record FencedWriteDetector(NodeSql sql) {
              exists (select from ({own}) own where off) or exists ({started})
                or exists ({subscriptions}) or exists ({timeouts}),
              acknowledged, sure, seen, autovacuum,
-             (select coalesce(string_agg(id, ' ') filter (where ended), '') from writers)
+             (select coalesce(string_agg(id, ' '), '') from (select id from writers where ended
+                union all select backend_xid::text from pg_stat_activity where {instances}) ours)
       from look
       """
           .replace("{committed}", CommitProbe.COMMITTED_XIDS_SQL)
@@ -70,6 +71,7 @@ record FencedWriteDetector(NodeSql sql) {
           .replace("{may}", ConfigurationFence.TERMINABLE_CONDITION)
           .replace("{workers}", ConfigurationFence.APPLY_WORKERS_CONDITION)
           .replace("{clients}", ConfigurationFence.CLIENTS_CONDITION)
+          .replace("{instances}", ConfigurationFence.INSTANCES_CONDITION)
           .replace("{unheld}", FencingStandbyNames.BYPASSING_OWNERS_SQL)
           .replace("{own}", ServerSettingsSql.OWNER_SETTINGS_SQL)
           .replace("{started}", CatalogFence.BYPASSING_AT_START_SQL)
@@ -81,7 +83,8 @@ record FencedWriteDetector(NodeSql sql) {
    * The baseline for the next check.
    *
    * @param seen the value of {@code pg_current_snapshot()}
-   * @param ours the transactions of terminated sessions, which appear as committed
+   * @param ours the transactions of terminated sessions, which appear as committed, and the test
+   *     writes of instances that still regard the server as the primary
    * @param autovacuum the autovacuum counter; null if unavailable
    * @param suspected whether a commit seemed to have been acknowledged
    */

@@ -137,6 +137,34 @@ final class FenceMonitorIT extends OldPrimary {
     assertThat(publishedResults.getLast()).as("the next leader monitors it").isNull();
   }
 
+  /** An instance that was isolated with the server still regards it as the primary. */
+  @Test
+  void testWriteOfAnotherInstanceIsNoClientCommit() throws Exception {
+    servers.fencePermanently(node(oldPrimary));
+    List<DomainEvent> events = new ArrayList<>();
+    FenceMonitor monitor = fenceMonitor(new ArrayList<>(), events);
+    try (Connection instance =
+            oldPrimary
+                .server()
+                .connect(
+                    "postgres",
+                    cluster.dashboardRole().user(),
+                    cluster.dashboardRole().password());
+        ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+      instance.setClientInfo("ApplicationName", "failover-dashboard");
+      Future<CommitProbe.CommitOutcome> write =
+          executor.submit(() -> CommitProbe.tryCommit(instance, "on", Duration.ofSeconds(2)));
+      while (!write.isDone()) {
+        time.sleep(Duration.ofMillis(200));
+        monitor.reconcile();
+      }
+      assertThat(write.get()).isEqualTo(CommitProbe.CommitOutcome.HELD);
+    }
+    monitor.reconcile();
+
+    assertThat(events).isEmpty();
+  }
+
   /** It takes up no setting during a hurried checkpoint, and commits wait only once it has. */
   @Test
   void reportsFenceAsEffectiveAfterCheckpointerReloads() throws Exception {
