@@ -7,7 +7,7 @@
 #   recovering   a is stopped during its crash recovery
 #   unfinished   a crashes during its first start after the rewind, before it is consistent
 #   rows         the changes in lost-rows.sql are lost; writes what b should hold after a restore to "expected"
-#   restore      after rows: applies restore.sql to b, and writes its rows to "restored"
+#   restore      after rows: applies restore.sql to b twice, and writes its rows to "restored"
 #   large        MEGABYTES (1024) of WAL are lost; prints the time, with 256 MB of address space per process
 set -euo pipefail
 scenario=$1 a=$2 b=$3
@@ -39,7 +39,7 @@ trap 'echo "failed in line $LINENO"' ERR
 
 all_rows() {
   sql "$1" "select format('select %L, t::text from only %1\$I t order by 2', tablename) from pg_tables
-    where schemaname = 'public' and tablename <> 'orders' order by 1 \gexec
+    where schemaname = 'public' and tablename <> 'orders' and tablename !~ '^lost_' order by 1 \gexec
     select tgname, tgenabled from pg_trigger where not tgisinternal order by 1"
 }
 if [ "$scenario" = restore ]; then
@@ -50,6 +50,8 @@ if [ "$scenario" = restore ]; then
   ! sql "$b" '\i restore.sql' >output 2>&1 || false
   grep -q 'Log in as the owner' output
   PGOPTIONS=--failover.trust_owner=on sql "$b" '\i restore.sql' >output 2>&1
+  PGOPTIONS=--failover.trust_owner=on sql "$b" '\i restore.sql' >second-output 2>&1
+  sql "$b" "select format('table %I', tablename) from pg_tables where tablename ~ '^lost_' \gexec" >>output
   all_rows "$b" | sort >restored
   exit
 fi

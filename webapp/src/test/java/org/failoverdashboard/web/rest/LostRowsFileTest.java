@@ -35,7 +35,7 @@ final class LostRowsFileTest {
     assertThat(file.toString().lines())
         .containsSubsequence(
             "BEGIN;",
-            insert + "('-1',NULL); -- xid 7",
+            "INSERT INTO pg_temp.lost_rows VALUES (7,'INSERTED',NULL,'-1',NULL);",
             "-- "
                 + insert
                 + "('-1',E'it''s\\u000a\\\\') ON CONFLICT (\"id\") DO UPDATE SET \"note\" = excluded.\"note\"; -- xid 7",
@@ -58,7 +58,9 @@ final class LostRowsFileTest {
         List.of(rows),
         false,
         false,
-        List.of());
+        List.of(),
+        "report",
+        List.of(new LostRows.TableName("public", name)));
   }
 
   private static LostRows.Row row(boolean updated, @Nullable String note) {

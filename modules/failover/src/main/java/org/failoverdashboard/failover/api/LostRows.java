@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param complete false if the transactions may have written more rows
  * @param lossExcluded as in {@link LostTransactionReport}
  * @param warnings what to check before restoring the rows; each is one line
+ * @param reportId the same for all tables of one report, and for no other report
+ * @param reportTables the tables of this database for which the report has rows, including this one
  */
 public record LostRows(
     String database,
@@ -22,7 +24,11 @@ public record LostRows(
     List<Row> rows,
     boolean complete,
     boolean lossExcluded,
-    List<String> warnings) {
+    List<String> warnings,
+    String reportId,
+    List<TableName> reportTables) {
+
+  public record TableName(String schema, String name) {}
 
   /** How a row relates to the data that the new primary received. rejoin.sh prints these names. */
   public enum Origin {

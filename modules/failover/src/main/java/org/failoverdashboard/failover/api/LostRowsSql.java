@@ -7,27 +7,30 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.secrets.Sha256;
+import org.failoverdashboard.common.text.Resources;
 import org.failoverdashboard.failover.api.LostRows.Origin;
 import org.failoverdashboard.failover.api.LostRows.Row;
 
 /**
- * Builds the SQL script that restores lost rows. It never changes an existing row, and warns about
- * every row that it leaves out. Names and values contain no line break, so none can end a comment.
+ * Builds the SQL script that restores lost rows. It never changes an existing row, and sets aside
+ * every row that conflicts. Names and values contain no line break, so none can end a comment.
  */
 public final class LostRowsSql {
   private static final Pattern CONTROL_CHARACTER_PATTERN = Pattern.compile("\\p{Cntrl}");
 
+  private static final String RESTORE_SQL =
+      Resources.text(LostRowsSql.class, "restore-rows.sql").strip();
+
   private final LostRows table;
   private final String name;
   private final String columnList;
-  private final String insertPrefix;
   private final StringJoiner lines = new StringJoiner("\n", "", "\n");
 
   private LostRowsSql(LostRows table) {
     this.table = table;
     name = quoteIdentifier(table.schema()) + "." + quoteIdentifier(table.table());
     columnList = joinFormatted(table.columns(), LostRowsSql::quoteIdentifier);
-    insertPrefix = "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE ".formatted(name, columnList);
   }
 
   public static String script(LostRows table) {
@@ -35,24 +38,19 @@ public final class LostRowsSql {
   }
 
   private String buildScript() {
-    List<Row> uncertainRows = rowsWithOrigin(Origin.REINSERTED, Origin.UNKNOWN);
     addHeader();
     lines.add("SET client_encoding = 'UTF8';").add("BEGIN;");
+    // Applications would queue behind a lock that the script waits for.
+    lines.add("SET LOCAL lock_timeout = '5s';");
     addPrivilegeCheck();
+    addLostTables();
+    addLostRows();
     if (!table.triggers().isEmpty()) {
       lines.add(
           "-- These triggers already ran. The rows that they wrote are in the other tables' files.");
       alterTriggers("DISABLE");
     }
-    // The comparison comes first, so that it does not match rows that this script inserts.
-    if (!uncertainRows.isEmpty()) {
-      addComparison(uncertainRows);
-    }
-    rowsWithOrigin(Origin.INSERTED)
-        .forEach(row -> addRow(insertPrefix + "VALUES (" + values(row) + ")", row));
-    if (!uncertainRows.isEmpty()) {
-      addMissingRows();
-    }
+    lines.add(RESTORE_SQL);
     addUpdates(
         rowsWithOrigin(Origin.UPDATED),
         "Updated rows",
@@ -83,7 +81,8 @@ public final class LostRowsSql {
     table.warnings().forEach(warning -> lines.add("-- " + warning));
     lines
         .add("-- Review the rows first: clients may have repeated them, or reused their keys.")
-        .add("-- Apply this file once. It does not repeat deletes or DDL, or advance sequences.");
+        .add(
+            "-- Rows that conflict are set aside in a new table. Deletes and DDL are not repeated.");
   }
 
   /** SET ROLE would not help, because the owner's functions could reset it. */
@@ -113,60 +112,41 @@ public final class LostRowsSql {
                     table.triggers(), trigger -> action + " TRIGGER " + quoteIdentifier(trigger))));
   }
 
-  /** Compares rows as text, because some types, such as json, have no equality operator. */
-  private void addComparison(List<Row> rows) {
-    lines
-        .add("-- The table may already have these rows, so only missing ones are inserted.")
-        .add("-- A row also counts as missing if it was deleted since, or if its key changed.")
-        .add(
-            "CREATE TEMP TABLE lost_rows ON COMMIT DROP AS SELECT true AS lost_row_is_new,%s FROM %s WITH NO DATA;"
-                .formatted(columnList, name));
-    for (Row row : rows) {
-      addRow(
-          "INSERT INTO pg_temp.lost_rows VALUES (%s,%s)"
-              .formatted(row.origin() == Origin.REINSERTED, values(row)),
-          row);
-    }
-    String lostRowText = rowExpression("l", table.columns()) + "::text";
-    String currentRowText = rowExpression("t", table.columns()) + "::text";
-    if (table.key().isEmpty()) {
-      lines.add(
-          """
-          -- Without a key, any row of the table that is not listed here could be another version of one that is.
-          UPDATE pg_temp.lost_rows SET lost_row_is_new = true
-            WHERE NOT EXISTS (SELECT %3$s FROM ONLY %1$s t EXCEPT ALL SELECT %2$s FROM pg_temp.lost_rows l);
-          DELETE FROM pg_temp.lost_rows WHERE ctid IN (SELECT id
-            FROM (SELECT ctid, %2$s, row_number() OVER (PARTITION BY %2$s ORDER BY lost_row_is_new) FROM pg_temp.lost_rows l) l (id, content, n)
-            JOIN (SELECT %3$s, count(*) FROM ONLY %1$s t GROUP BY 1) t (content, copies) USING (content) WHERE n <= copies);\
-          """
-              .formatted(name, lostRowText, currentRowText));
-    } else {
-      String sameKeyQuery =
-          "SELECT FROM ONLY %s t WHERE %s = %s"
-              .formatted(name, rowExpression("t", table.key()), rowExpression("l", table.key()));
-      lines
-          .add(
-              "DELETE FROM pg_temp.lost_rows l WHERE EXISTS (%s AND %s = %s);"
-                  .formatted(sameKeyQuery, currentRowText, lostRowText))
-          .add(
-              "UPDATE pg_temp.lost_rows l SET lost_row_is_new = NOT EXISTS (%s);"
-                  .formatted(sameKeyQuery));
-    }
-  }
-
-  private void addMissingRows() {
+  /** Lists the database's tables with lost rows, each with the table for its conflicts. */
+  private void addLostTables() {
     lines.add(
         """
-        %1$sSELECT %2$s FROM pg_temp.lost_rows WHERE lost_row_is_new;
-        DELETE FROM pg_temp.lost_rows WHERE lost_row_is_new;
-        DO $$ BEGIN IF EXISTS (TABLE pg_temp.lost_rows) THEN
-          RAISE WARNING 'The following rows were not restored, because the table may have other versions of them.';
-        END IF; END $$;
-        SELECT %2$s FROM pg_temp.lost_rows;
-        -- To restore those rows too:
-        -- %1$sSELECT %2$s FROM pg_temp.lost_rows%3$s;\
+        CREATE TEMP TABLE lost_tables ON COMMIT DROP AS
+          SELECT c.oid AS id, c.oid || ARRAY(SELECT relid::oid FROM pg_catalog.pg_partition_ancestors(c.oid)) AS ancestry,
+                 pg_catalog.format('%%I.%%I', nspname, side_name::name) AS side_table
+          FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
+            JOIN (VALUES %s) v (schema_name, table_name, side_name) ON nspname = schema_name AND relname = table_name;\
         """
-            .formatted(insertPrefix, columnList, onConflictClause(table)));
+            .formatted(
+                table.reportTables().stream()
+                    .map(this::describe)
+                    .collect(Collectors.joining(","))));
+  }
+
+  /** The digest comes first, because PostgreSQL truncates a long name. */
+  private String describe(LostRows.TableName other) {
+    String digest = HexFormat.of().formatHex(Sha256.of(table.reportId() + other.name()), 0, 4);
+    return "(%s)"
+        .formatted(
+            joinFormatted(
+                List.of(other.schema(), other.name(), "lost_" + digest + "_" + other.name()),
+                LostRowsSql::quoteLiteral));
+  }
+
+  private void addLostRows() {
+    lines.add(
+        "CREATE TEMP TABLE lost_rows ON COMMIT DROP AS SELECT 0::bigint AS lost_xid,''::text AS lost_origin,''::text AS lost_reason,%s FROM %s WITH NO DATA;"
+            .formatted(columnList, name));
+    for (Row row : rowsWithOrigin(Origin.INSERTED, Origin.REINSERTED, Origin.UNKNOWN)) {
+      lines.add(
+          "INSERT INTO pg_temp.lost_rows VALUES (%d,'%s',NULL,%s);"
+              .formatted(row.xid(), row.origin(), values(row)));
+    }
   }
 
   private void addUpdates(List<Row> rows, String description, String advice) {
@@ -179,21 +159,16 @@ public final class LostRowsSql {
                 .formatted(description, rows.size()))
         .add("-- " + advice);
     String conflictClause = onConflictClause(table);
-    rows.forEach(
-        row -> addRow("-- " + insertPrefix + "VALUES (" + values(row) + ")" + conflictClause, row));
-  }
-
-  private void addRow(String statement, Row row) {
-    lines.add(statement + "; -- xid " + row.xid());
+    for (Row row : rows) {
+      lines.add(
+          "-- INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE VALUES (%s)%s; -- xid %d"
+              .formatted(name, columnList, values(row), conflictClause, row.xid()));
+    }
   }
 
   private List<Row> rowsWithOrigin(Origin... origins) {
     List<Origin> selectedOrigins = List.of(origins);
     return table.rows().stream().filter(row -> selectedOrigins.contains(row.origin())).toList();
-  }
-
-  private static String rowExpression(String alias, List<String> columns) {
-    return "ROW(" + joinFormatted(columns, column -> alias + "." + quoteIdentifier(column)) + ")";
   }
 
   private static String values(Row row) {

@@ -200,8 +200,19 @@ public final class ScriptReport {
                     .toList(),
                 hasAllRows(),
                 lossExcluded,
-                warnings()))
+                warnings(),
+                node + linesOfType("begin").getFirst(),
+                tablesWithRows(textField(table, "database"))))
         .filter(lostRows -> !lostRows.rows().isEmpty());
+  }
+
+  private List<LostRows.TableName> tablesWithRows(String database) {
+    return linesOfType("row_count").stream()
+        .flatMap(line -> Stream.ofNullable(tablesByFile.get(textField(line, "file"))))
+        .filter(table -> textField(table, "database").equals(database))
+        .map(table -> new LostRows.TableName(textField(table, "schema"), textField(table, "name")))
+        .distinct()
+        .toList();
   }
 
   /**

@@ -103,7 +103,7 @@ class RejoinScriptIT {
         .content()
         .containsPattern("Updated rows .*: 1\\b")
         .containsPattern("moved between partitions .*: 1\\b")
-        .contains("rows were not restored", "1|replacement", "1|REPLICATED");
+        .contains("Rows were set aside", "1|replacement", "1|REPLICATED");
   }
 
   @Test
