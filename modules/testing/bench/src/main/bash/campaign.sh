@@ -51,7 +51,7 @@ failover() {
   [ -n "${CAMPAIGN_RELEASE-}" ] || program=("$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow "-Dfailover.repository=$repository"
     -cp "$launcher/classes:$launcher/lib/*" org.failoverdashboard.launcher.Main)
-  [[ $1 != start || ! -e $hosts/own-sessions ]] || program=(setsid bash -c "echo -15 >/proc/self/autogroup; exec \"\$@\"" - "${program[@]}")
+  [[ $1 != start || ! -e $hosts/for-gates ]] || program=(env FAILOVER_TUNING=large setsid "${program[@]}")
   inside env FAILOVER_ADMIN_PASSWORD=fault-campaign FAILOVER_HTTP_HOST='*' FAILOVER_HTTP_PORT=9080 FAILOVER_TUNING=small \
     "FAILOVER_INSTANCE=$host" "FAILOVER_INSTANCE_REGION=region${address:5:1}" "FAILOVER_CONF=$own" "${program[@]}" "$@" --data $disk/instance
 }
@@ -253,7 +253,7 @@ case $1 in
     printf '%s\n' '127.0.0.1 localhost' "$3 $host" >"$own/etc/hosts"
     # Edits use these names as another spelling of a node's address.
     for node in {1..3}.{11..85}; do echo "10.0.$node db-${node/./-}"; done >>"$own/etc/hosts"
-    if [ -e "$hosts/plain-disks" ]; then
+    if [ -e "$hosts/for-gates" ]; then
       mkdir "$own/disk"
     else
       truncate -s 3G "$own/disk"
@@ -266,8 +266,9 @@ case $1 in
   remove-hosts) remove_hosts ;;
   install-node) install_node "${@:3}" ;;
   suspend-host-checks) flock "$hosts/dba/key.pub" sleep infinity &>/dev/null & ;; # They all time out in limit_host_checks.
-  own-sessions) touch "$hosts/own-sessions" ;; # Each instance then has its own share of the processors.
-  plain-disks) touch "$hosts/plain-disks" ;; # Directories in memory. A flush needs no processor time, and no disk fault works.
+  # Each instance gets its own share of the processors, and the tuning that it would choose for a lease gate.
+  # The disks are directories in memory, so a flush needs no processor time and no disk fault works.
+  prepare-for-gates) touch "$hosts/for-gates" ;;
   set-nice) [ ! -e /proc/self/autogroup ] || echo "$3" >"/proc/$(instance_pids --newest)/autogroup" ;;
   enable-tls) enable_tls ;;
   failover) failover "${@:3}" ;;

@@ -7,6 +7,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +41,18 @@ class FleetSizeMarker {
   }
 
   synchronized void onInventoryChanged(@Observes InventoryChanged changed, Inventory inventory) {
-    updateMarker(inventory.clusters().stream().mapToInt(cluster -> cluster.nodes().size()).sum());
+    List<Cluster> clusters = inventory.clusters();
+    updateMarker(
+        clusters.stream().mapToInt(cluster -> cluster.nodes().size()).sum(),
+        clusters.stream().anyMatch(cluster -> cluster.policy().enforcesLossLimit()));
   }
 
-  void updateMarker(int servers) {
-    boolean smallFleet = servers <= MAX_SMALL_FLEET;
+  /**
+   * @param hasLeaseGate a gate decrypts all WAL, and only the second compiler uses the processor's
+   *     instructions for that
+   */
+  void updateMarker(int servers, boolean hasLeaseGate) {
+    boolean smallFleet = servers <= MAX_SMALL_FLEET && !hasLeaseGate;
     if (lastSmallFleet != null && lastSmallFleet == smallFleet) {
       return;
     }
@@ -51,11 +60,11 @@ class FleetSizeMarker {
     if (tunedForSmall && !smallFleet) {
       LOG.log(
           Level.WARNING,
-          "{0} servers are monitored, but this instance is tuned for up to {1}. Restart"
+          "This instance is tuned for up to {0} servers without a loss limit, but {1}. Restart"
               + " it to reduce CPU usage. A restart has no effect if FAILOVER_TUNING is"
               + " small.",
-          servers,
-          MAX_SMALL_FLEET);
+          MAX_SMALL_FLEET,
+          hasLeaseGate ? "a cluster has the goal bounded" : servers + " servers are monitored");
     }
     try {
       if (smallFleet) {

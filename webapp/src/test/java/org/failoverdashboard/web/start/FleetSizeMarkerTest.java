@@ -15,19 +15,29 @@ final class FleetSizeMarkerTest {
     Path marker = directory.resolve("small-fleet");
     FleetSizeMarker size = new FleetSizeMarker(directory.toString(), true);
 
-    size.updateMarker(FleetSizeMarker.MAX_SMALL_FLEET);
+    size.updateMarker(FleetSizeMarker.MAX_SMALL_FLEET, false);
     assertThat(marker).exists();
-    size.updateMarker(FleetSizeMarker.MAX_SMALL_FLEET + 1);
+    size.updateMarker(FleetSizeMarker.MAX_SMALL_FLEET + 1, false);
     assertThat(marker).doesNotExist();
-    size.updateMarker(3);
+    size.updateMarker(3, false);
     assertThat(marker).exists();
   }
 
   @Test
-  void removesStaleMarkerOfEarlierRun() {
-    new FleetSizeMarker(directory.toString(), true).updateMarker(3);
+  void leaseGateNeedsTheLargeTuning() {
+    FleetSizeMarker size = new FleetSizeMarker(directory.toString(), true);
+    size.updateMarker(3, false);
 
-    new FleetSizeMarker(directory.toString(), true).updateMarker(1_000);
+    size.updateMarker(3, true);
+
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void removesStaleMarkerOfEarlierRun() {
+    new FleetSizeMarker(directory.toString(), true).updateMarker(3, false);
+
+    new FleetSizeMarker(directory.toString(), true).updateMarker(1_000, false);
 
     assertThat(directory).isEmptyDirectory();
   }
@@ -37,6 +47,6 @@ final class FleetSizeMarkerTest {
   void unwritableMarkerIsIgnored() {
     FleetSizeMarker size = new FleetSizeMarker(directory.resolve("gone").toString(), true);
 
-    assertThatCode(() -> size.updateMarker(3)).doesNotThrowAnyException();
+    assertThatCode(() -> size.updateMarker(3, false)).doesNotThrowAnyException();
   }
 }

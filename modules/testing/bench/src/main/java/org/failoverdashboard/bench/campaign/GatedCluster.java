@@ -48,8 +48,7 @@ final class GatedCluster {
     Shape shape =
         new Shape(
             1, version, List.of(1, 1, 2, 2), Durability.NODE_OR_CONTINUE, Set.of(), Manual.NONE);
-    sandbox.run(List.of("own-sessions"));
-    sandbox.run(List.of("plain-disks"));
+    sandbox.run(List.of("prepare-for-gates"));
     List<ClusterServers> clusters = new CopyOnWriteArrayList<>();
     Workers.inParallel(
         List.<Runnable>of(installation::start, () -> clusters.add(installServers(sandbox, shape))),

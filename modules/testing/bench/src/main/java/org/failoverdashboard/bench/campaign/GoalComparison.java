@@ -54,12 +54,8 @@ final class GoalComparison {
 
   /** Each run starts with another goal, so that a drift of the machine favors none. */
   void run(int runs, Measurements measurements) {
-    List<Host> otherMembers =
-        cluster.installation().members().stream()
-            .filter(it -> !it.equals(cluster.gateMember()))
-            .toList();
-    // They would run on other machines, so they must not preempt the servers.
-    otherMembers.forEach(it -> it.run("set-nice 0"));
+    // In production, the gate does not wait for a processor behind the primary's sessions.
+    cluster.gateMember().run("set-nice -15");
     cluster.setGoal(BOUNDED);
     measure("warm-up", BOUNDED);
     for (int run = 0; run < runs; run++) {
@@ -69,7 +65,7 @@ final class GoalComparison {
         samples.addAll(measure("run " + (run + 1), goal));
       }
     }
-    otherMembers.forEach(it -> it.run("set-nice -15"));
+    cluster.gateMember().run("set-nice 0");
     GOALS.forEach(goal -> record(goal, measurements));
     double bounded = total(BOUNDED, fixedRate).micros(50);
     measurements.recordWithLimit(

@@ -85,6 +85,8 @@ final class IsolationRounds {
 
   /** Stops early if the cluster does not heal. */
   void play(int firstRound, int rounds, Consumer<Result> results) {
+    // In production, instances do not wait for a processor behind the servers.
+    cluster.installation().members().forEach(member -> member.run("set-nice -15"));
     cluster.retainWal(RETAINED_WAL_BYTES);
     cluster.setGoal(Goal.BOUNDED);
     for (int round = firstRound; round < firstRound + rounds; round++) {
