@@ -329,7 +329,8 @@ final class ClusterFinder {
       throw ClientException.refused(
           "Another failover manager runs this cluster. Use 'failover add' to monitor it, or see docs/operations/migration.md.");
     }
-    ClusterLayout layout = new ClusterLayout(name, inventory, List.copyOf(members));
+    ClusterLayout layout =
+        new ClusterLayout(name, inventory, List.copyOf(members)).withRunningPrimary();
     ServerFacts primary =
         layout
             .primary()

@@ -3,9 +3,12 @@ package org.failoverdashboard.client.setup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.setup.SetupOptions.Durability;
 import org.failoverdashboard.common.network.HostPort;
@@ -52,6 +55,52 @@ record ClusterLayout(String name, JsonNode inventory, List<Member> members) {
 
   Member primary() {
     return members.getFirst();
+  }
+
+  /**
+   * Puts the node first that really is the primary. The inventory's can be outdated after a restore
+   * of the dashboard, which learns that only once setup has admitted its address.
+   */
+  ClusterLayout withRunningPrimary() {
+    Member running =
+        writableMembers().stream()
+            .filter(it -> it.equals(primary()) || wasSetUp(it))
+            .min(
+                Comparator.comparing(it -> it.report().server().orElseThrow().standbys().isEmpty()))
+            .orElse(primary());
+    return new ClusterLayout(
+        name,
+        inventory,
+        Stream.concat(Stream.of(running), membersExcept(running).stream()).toList());
+  }
+
+  /** An address in the inventory may serve another database by now. */
+  private boolean wasSetUp(Member member) {
+    return !inventoryEntry(member).isMissingNode()
+        && member.report().role(SetupAccounts.REWIND_ROLE).isPresent();
+  }
+
+  private List<Member> writableMembers() {
+    return members.stream()
+        .filter(it ->
+            !it.needsCopy()
+                && it.report().server().filter(server -> !server.inRecovery()).isPresent())
+        .toList();
+  }
+
+  /** Returns what the user must do if the hosts and the inventory disagree about the primary. */
+  Optional<String> primaryWarning() {
+    if (writableMembers().size() > 1) {
+      return Optional.of(
+          "Several nodes are out of recovery: %s. Setup changes the role of none. Run 'failover show %s' afterward."
+              .formatted(names(writableMembers()), name));
+    }
+    JsonNode entry = inventoryEntry(primary());
+    return entry.isMissingNode() || entry.path("role").asText().equals("primary")
+        ? Optional.empty()
+        : Optional.of(
+            "%s is the primary, but the inventory records another. If the cluster is paused, run 'failover resume %s' afterward, which adopts it."
+                .formatted(primary().name(), name));
   }
 
   List<Member> reachableMembers() {

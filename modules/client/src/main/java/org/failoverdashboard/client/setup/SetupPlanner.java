@@ -82,6 +82,7 @@ public final class SetupPlanner {
    */
   public SetupPlan plan(SetupPlan.Jobs jobs, Function<String, List<PlanStep>> routeSteps) {
     SetupAccounts accounts = new SetupAccounts(cluster, options.user, options.passwords());
+    cluster.primaryWarning().ifPresent(warnings::add);
     warnings.addAll(accounts.warnings);
     Map<String, String> regionsByNode = questions.askRegions(cluster, proposedNames);
     FailureDomains storedDomains = FailureDomains.inInventory(api.get("/inventory"));

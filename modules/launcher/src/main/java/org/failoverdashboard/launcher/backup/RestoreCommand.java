@@ -73,8 +73,12 @@ public final class RestoreCommand implements LauncherCommand {
   private static String formatSummary(BackupManifest manifest) {
     return """
     Restored as of %s: %,d rows, including %,d events. The history matches the backup.
-    Every cluster is paused because its primary and term may be out of date. Check each
-    cluster, then resume it. Do not run the original installation at the same time.\
+    Every cluster is paused because its primary and term may be out of date.
+    Do not run the original installation at the same time. Next:
+      1. Start Failover Dashboard.
+      2. If its address has changed, run 'failover setup HOST' with a host of each cluster.
+      3. Check each cluster with 'failover show CLUSTER', then run 'failover resume CLUSTER'.
+      4. If its address has changed, run 'failover haproxy --install HOSTS' for your load balancers.\
     """
         .formatted(manifest.takenAt(), manifest.rowCount(), manifest.events());
   }
