@@ -91,7 +91,7 @@ class ClusterSupervisorStandbysTest {
 
     supervisor.evaluate();
 
-    assertThat(fixture.canceledTasks).containsExactly(List.of("beta", "gamma"));
+    assertThat(fixture.canceledTasks).containsExactly(List.of("beta", "gamma"), List.of());
   }
 
   /** Nothing of them runs for the first time when it counts. */

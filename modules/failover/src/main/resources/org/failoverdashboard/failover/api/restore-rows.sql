@@ -26,6 +26,7 @@ BEGIN
   SELECT t.ancestry, t.side_table INTO STRICT target_ancestry, side_table FROM pg_temp.lost_tables t WHERE id = target;
   IF to_regclass(side_table) IS NOT NULL THEN
     RAISE NOTICE 'No rows were inserted into %, because this file was already applied and has created %.', target, side_table;
+    PERFORM set_config('search_path', path, true);
     RETURN;
   END IF;
   ANALYZE pg_temp.lost_rows;
