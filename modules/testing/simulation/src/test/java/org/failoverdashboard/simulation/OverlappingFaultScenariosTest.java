@@ -81,7 +81,10 @@ final class OverlappingFaultScenariosTest {
     try (Stage stage = Stage.create(cluster(5, 2), 1)) {
       failOverToSecondNode(stage);
       stage.server(1).copyOf(stage.server(2));
-      stage.runUntil("orders-1 streams", () -> streams(stage, 1, 2));
+      // After a failed probe, it would be detached later than the other standbys.
+      stage.runUntil(
+          "orders-1 streams and responds",
+          () -> streams(stage, 1, 2) && observed(stage, 1).current().isPresent());
       int generation = stage.server(1).generation();
       stage.injectFault(2, "killed:", stage.server(2)::kill);
       stage.runUntil(
