@@ -58,8 +58,8 @@ record ClusterLayout(String name, JsonNode inventory, List<Member> members) {
   }
 
   /**
-   * Puts the node first that really is the primary. The inventory's can be outdated after a restore
-   * of the dashboard, which learns that only once setup has admitted its address.
+   * Puts the running primary first. After a restore of the dashboard, the inventory can name an
+   * outdated one until setup has admitted the new address.
    */
   ClusterLayout withRunningPrimary() {
     Member running =
@@ -92,7 +92,7 @@ record ClusterLayout(String name, JsonNode inventory, List<Member> members) {
   Optional<String> primaryWarning() {
     if (writableMembers().size() > 1) {
       return Optional.of(
-          "Several nodes are out of recovery: %s. Setup changes the role of none. Run 'failover show %s' afterward."
+          "Several nodes are out of recovery: %s. Setup does not change their roles. Run 'failover show %s' afterward."
               .formatted(names(writableMembers()), name));
     }
     JsonNode entry = inventoryEntry(primary());
