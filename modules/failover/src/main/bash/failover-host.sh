@@ -4,9 +4,12 @@
 #
 #   failover-host PORT check [HOST:PORT...]    tests this host and its logins to other nodes, and changes nothing
 #   failover-host PORT check --on-approval=HOST:PORT,... [HOST:PORT...]    also saves that list for the guard
+#   failover-host PORT check --on-approval=... --max-backup-age=SECONDS [HOST:PORT...]    also runs BACKUP_TIME
 #   failover-host --version
 #   failover-host PORT restart
+#   failover-host PORT status                  prints "busy" while a restart, rejoin or restore runs, and otherwise "idle"
 #   failover-host PORT rejoin NODE PRIMARY_HOST PRIMARY_PORT APPLICATION_NAME [--require FEATURE] [--dry-run]
+#   failover-host PORT restored check|promote TIMELINE|activate    only for a server that was restored to a point in time
 #
 # The key cannot run these; see docs/operations/guard.md:
 #
@@ -19,9 +22,10 @@ self=$(readlink -f "$0")
 rejoin=${self%/*}/failover-rejoin
 PEERS=       # the replication addresses of the cluster's nodes
 OWN_ADDRESS= # the one of this node
+BACKUP_TIME= # shell command that prints when the last backup ended; see docs/operations/wal-archive.md
 
 refuse() { echo "failover-host: $1" >&2; exit "${2:-2}"; }
-usage() { refuse 'only the actions check, restart and rejoin are allowed'; }
+usage() { refuse 'only the actions check, status, restart, rejoin and restored are allowed'; }
 is_peer() { [[ " $PEERS " == *" $1 "* ]]; }
 
 # run_check NAME PEER COMMAND...: prints one result. A command that cannot run its test exits with 77, or times out.
@@ -92,6 +96,21 @@ check_space() {
   done
 }
 
+# The text of a result must not change with the age, or each check would look like a new finding.
+check_backup() { # SECONDS
+  local output ended
+  [ -n "$BACKUP_TIME" ] || { echo "BACKUP_TIME is not set"; return 77; }
+  output=$(as_postgres timeout -k 1 10 bash -o pipefail -c "$BACKUP_TIME" </dev/null 2>/dev/null) ||
+    { echo "BACKUP_TIME failed with exit code $?"; return 77; }
+  [[ ! $output =~ ^(null)?$ ]] || die 'the backup tool lists none'
+  [[ ! $output =~ ^[0-9]+$ ]] || output=@$output
+  if [[ ! $output =~ ^(@|[0-9]{4}-) ]] || ! ended=$(date -d "$output" +%s 2>/dev/null) || ((ended > $(date +%s) + 3600)); then
+    echo 'BACKUP_TIME must print one time in the past, in ISO 8601 or as seconds since 1970'
+    return 77
+  fi
+  (($(date +%s) - ended <= $1)) || die "the last one ended at $(date -u -d "@$ended" '+%F %R UTC')"
+}
+
 # login PEER PARAMETERS STATEMENT
 login() {
   is_peer "$1" || die "$1 is not among the PEERS in $settings"
@@ -106,7 +125,7 @@ check_rewind() {
 
 # After a failover, a standby logs in with its own primary_conninfo. That may hold a password, so it stays inside psql.
 check_streaming() {
-  [ -e "$DATA/standby.signal" ] || return 0
+  [ -e "$DATA/standby.signal" ] && ! is_restored || return 0
   is_peer "$1" || return 77
   local psql=(timeout 9 psql -w -XAtq -h "$(sed -n 5p "$DATA/postmaster.pid" 2>/dev/null)" -p "$port" -d postgres)
   as_postgres "${psql[@]}" -c SELECT >/dev/null || return 77
@@ -123,9 +142,13 @@ SQL
 }
 
 check() {
-  local peer on_approval=''
+  local peer on_approval='' max_backup_age=''
   if [[ ${1-} == --on-approval=* ]]; then
     on_approval=$1
+    shift
+  fi
+  if [[ ${1-} =~ ^--max-backup-age=(0|[1-9][0-9]{0,9})$ ]]; then
+    max_backup_age=${BASH_REMATCH[1]}
     shift
   fi
   printf 'version\t%s\n' "$(cat "$self" "$rejoin" | sha256sum | cut -d ' ' -f 1)"
@@ -140,6 +163,7 @@ check() {
   run_check script '' find_server
   find_server >/dev/null 2>&1
   [ -z "$on_approval" ] || save_approval_peers "${on_approval#*=}" || true
+  [ -z "$max_backup_age" ] || run_check backup '' check_backup "$max_backup_age" &
   for peer; do
     run_check streaming_login "$peer" check_streaming "$peer" &
     run_check rejoin "$peer" check_rejoin "$peer" &
@@ -169,6 +193,17 @@ restart() {
   return "$status"
 }
 
+restored() {
+  [[ $* =~ ^(check|activate|promote\ [1-9][0-9]{0,8})$ ]] || usage
+  find_server
+  [ "$1" = check ] || lock_data
+  case $1 in
+    check) check_restore; say "$(describe_restore)" ;;
+    promote) promote_restored "$2" ;;
+    activate) activate_restored ;;
+  esac
+}
+
 local_actions='guard|before-start|unfence'
 if [ $# = 0 ]; then
   local_actions=check
@@ -177,7 +212,7 @@ if [ $# = 0 ]; then
   set -- "${words[@]}"
 fi
 [ "$*" != --version ] || exec bash "$rejoin" --version
-[[ ${1-} =~ ^[0-9]{1,5}$ && ${2-} =~ ^(check|restart|rejoin|$local_actions)$ ]] || usage
+[[ ${1-} =~ ^[0-9]{1,5}$ && ${2-} =~ ^(check|status|restart|rejoin|restored|$local_actions)$ ]] || usage
 port=$1 host_action=$2
 shift 2
 export FAILOVER_REJOIN_CONF=${FAILOVER_HOST_SETTINGS:-/etc/failover-host}/$port.conf # the demo has several hosts on one machine
@@ -199,6 +234,13 @@ case $host_action in
     case $host_action in guard) guard ;; before-start) fence_before_start ;; unfence) unfence ;; esac
     ;;
   restart) if [ $# = 0 ]; then restart; else usage; fi ;;
+  status)
+    rebuild=yes # the data may be incomplete
+    primary_version() { data_version; }
+    find_server
+    if [ ! -e "$state.lock" ] || flock -n "$state.lock" true; then echo idle; else echo busy; fi
+    ;;
+  restored) restored "$@" ;;
   rejoin)
     [[ ${1-} != -* ]] || usage
     # Otherwise a stolen key could replace the data with that of any server.

@@ -10,7 +10,7 @@ assemble() {
   local part
   echo '#!/usr/bin/env bash'
   cat settings.sh
-  for part in common server systemd configuration source wal files facts choice archive abandoned save report install repeat rewind restore copy guard main; do
+  for part in common server systemd configuration source wal files facts choice archive abandoned save report install repeat rewind restore recovery copy guard main; do
     printf '\n### Generated from src/main/rejoin/%s.sh by assemble.sh\n' "$part"
     cat "$part.sh"
   done

@@ -80,6 +80,7 @@ configure_standby() {
   local file
   # First, because a server without the fence must never start as a primary.
   [ -e "$DATA/standby.signal" ] || { as_postgres touch "$DATA/standby.signal" && "${flush[@]}" "$DATA"; }
+  end_restore
   edit_settings standby_settings
   clear_recovery_targets
   # pg_rewind also copies the primary's .ready files. After a promotion this server would archive that WAL again, and an

@@ -84,6 +84,8 @@ copy() {
   if is data 'broken|rewinding' && [ -n "$(missing_space 'a base backup' copy_kilobytes)" ]; then delete_broken_data; fi
   if restore_backup; then
     data_source=backup
+  elif [ -n "$restore_target" ]; then
+    fail "no backup was restored, because ${restore_error/RESTORE /RESTORE_TO }."
   else
     data_source=primary
     [ -z "$restore_error" ] || say "falling back to pg_basebackup, because $restore_error"
@@ -101,6 +103,11 @@ copy() {
 replace_data() {
   copy
   [ "$data_source" = backup ] || return 0
+  if [ -n "$restore_target" ]; then
+    configure_recovery
+    replay_to_target
+    return
+  fi
   catch_up
   [ -n "$restore_error" ] || return 0
   mark_unusable

@@ -38,6 +38,8 @@ examine_data() {
       set_data foreign "has system identifier '$own', but $primary has '$system'"
   elif [ ! -e "$config" ] || [ ! -d "$DATA/pg_wal" ]; then
     set_data damaged 'is incomplete'
+  elif is_restored; then
+    set_data restoring 'was restored to a point in time'
   elif is_unfinished_restore; then
     set_data restoring 'holds an unfinished restore'
   else
@@ -92,6 +94,7 @@ examine_servers() {
   examine_data
   examine_role
   if is source unreachable; then fact[obstacle]=$(connection_error); else fact[obstacle]=$(why_unready); fi
+  if [ -n "$restore_target" ] && ! has obstacle; then fact[obstacle]=$(why_target_unrestorable); fi
 }
 
 set_conflict() { fact[history]=conflict fact[history_detail]=$1; }
@@ -166,7 +169,11 @@ examine_history() {
   is data 'usable|restoring|rewinding' || return 0
   find_fork || fail "cannot read the timeline history of $primary."
   diverged=$fork
-  if is data rewinding && [ "$fork" != "$(cat "$state/.rewind")" ]; then
+  if [ "$required" = keep-data ]; then
+    set_conflict "$primary was restored to a point in time"
+  elif is_restored; then
+    fact[history]=behind # its data comes from the archive
+  elif is data rewinding && [ "$fork" != "$(cat "$state/.rewind")" ]; then
     fact[history]=conflict
   elif is_unstarted_copy && is data restoring; then
     fact[history]=behind

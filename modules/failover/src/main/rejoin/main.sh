@@ -10,7 +10,7 @@ parse_arguments() {
       dry_run=yes
       set -- "${@:1:$#-1}"
     # Failover Dashboard appends these two arguments. Older versions of this script, which lack the feature, reject them.
-    elif [[ ${*: -2} =~ ^--require\ (save-diverged|base-backup|stop-first|clean-stop|prepared-stop)$ ]]; then
+    elif [[ ${*: -2} =~ ^--require\ (save-diverged|base-backup|keep-data|restore-to=[0-9-]+T[0-9:.]+Z|stop-first|clean-stop|prepared-stop)$ ]]; then
       required=${BASH_REMATCH[1]}
       set -- "${@:1:$#-2}"
     else
@@ -22,6 +22,12 @@ parse_arguments() {
   set_source "$2" "$3" "${4:-$node}"
   case $required in
     base-backup) fact[request]=rebuild rebuild=yes ;;
+    # The latest backup may be from the history that a restore has abandoned.
+    keep-data) fact[request]=rebuild rebuild=yes RESTORE='' ;;
+    restore-to=*)
+      fact[request]=rebuild rebuild=yes RESTORE=$RESTORE_TO
+      restore_target=$(sed 's/.*=//; s/T/ /; s/Z/+00/' <<<"$required")
+      ;;
     stop-first) fact[request]=stop-first ;;
     *) fact[request]=rejoin ;;
   esac
@@ -150,7 +156,7 @@ preserve_wal() {
   saved_link=$state/.saved-$timeline # a retry reuses it, unless another failover has moved the fork
   if is data usable && ! is_unstarted_copy; then
     withhold_abandoned_wal
-    [[ -z $fork || -e $saved_link ]] || { [ "$action" = follow ] && was_stopped_for_switchover; } || save_diverged
+    [[ -z $fork || -e $saved_link || $required == keep-data ]] || { [ "$action" = follow ] && was_stopped_for_switchover; } || save_diverged
     if [ "$action" = follow ] && is role standby && read_control && ! is_standby; then plan_rejoin; fi # see is_worth_rewinding
     archive_rest
     if is history diverged; then
@@ -173,7 +179,7 @@ follow() {
 finish() {
   [ "$data_source" = backup ] || start_or_explain "$node"
   [ ! -e "$state/.archived" ] || as_postgres cat "$state/.archived"
-  remove "$state" "$state.stopped"
+  remove "$state" "$state".{stopped,passwords}
   case $data_source in
     backup) say 'data source: the backup (RESTORE)' ;;
     primary) say "data source: the primary (pg_basebackup)${restore_error:+, because $restore_error}" ;;
@@ -184,6 +190,10 @@ finish() {
 rejoin() {
   recover_from_interruption
   as_postgres mkdir -m 700 "$scratch"
+  if [ -n "$restore_target" ]; then
+    if is_restored && is_running && [[ -e $DATA/standby.signal && $(restored_target) == "$restore_target" ]]; then replay_to_target; return; fi
+    save_passwords
+  fi
   remember_wal_directory
   SLOT=${SLOT:-$(configured primary_slot_name)}
   while true; do
@@ -199,7 +209,7 @@ rejoin() {
   [ "$action" = refuse ] || stop_and_replan
   [ "$action" != refuse ] || fail "$reason."
   as_postgres mkdir -p -m 700 "$state"
-  [ -z "$SLOT" ] || reserve_wal
+  [[ -z $SLOT || -n $restore_target ]] || reserve_wal
   preserve_wal
   choose_action
   case $action in
@@ -208,9 +218,9 @@ rejoin() {
   esac
   case $action in
     refuse | wait) fail "$reason." ;;
-    copy) say "$reason. $(describe_copy)."; replace_data ;;
+    copy) [ -n "$restore_target" ] || say "$reason. $(describe_copy)."; replace_data ;;
   esac
-  finish
+  [ -n "$restore_target" ] || finish
 }
 
 if (return 0 2>/dev/null); then return; fi # failover-host.sh and the tests load the functions

@@ -5,11 +5,17 @@ restore_error=''
 
 # Prints why RESTORE cannot be used, or nothing if it can.
 why_not_restorable() {
-  if is_unfinished_restore; then
+  if is_unfinished_restore && [ -z "$restore_target" ] && ! is_restored; then
     echo 'an earlier restore was interrupted'
   elif [[ $RESTORE != *%p* ]]; then
     echo "RESTORE in $settings lacks %p, so it could overwrite the old data"
-  elif [[ ${!places[*]} == *pg_tblspc* && $RESTORE_TABLESPACE != *%p* ]]; then
+  else
+    why_not_relocatable
+  fi
+}
+
+why_not_relocatable() {
+  if [[ ${!places[*]} == *pg_tblspc* && $RESTORE_TABLESPACE != *%p* ]]; then
     echo "RESTORE_TABLESPACE in $settings lacks %p, so the old tablespaces could be overwritten"
   elif [[ $COPY_OPTIONS =~ (^| )(-T|--tablespace-mapping|--waldir) ]]; then
     echo 'COPY_OPTIONS relocates directories'
@@ -25,6 +31,8 @@ is_unfinished_restore() { [ -e "$DATA/standby.signal" ] && grep -qsx "$timeline"
 run_restore() {
   local link option reference="\"\$1\"" command directories=("$DATA/.rejoin-new")
   command=${RESTORE//\%p/$reference}
+  reference="\"\$RESTORE_TARGET\""
+  [ -z "$restore_target" ] || command=${command//\%t/$reference}
   for link in "${!places[@]}"; do
     [[ $link == pg_tblspc/* ]] || continue
     directories+=("${places[$link]}/.rejoin-new")
@@ -32,7 +40,7 @@ run_restore() {
     command+=" ${option//\%p/$reference}"
   done
   as_postgres mkdir -m 700 "${directories[@]}" &&
-    as_postgres timeout -k 10 "$RESTORE_SECONDS" bash -o pipefail -c "$command" restore "${directories[@]}" </dev/null 9<&-
+    as_postgres env RESTORE_TARGET="$restore_target" timeout -k 10 "$RESTORE_SECONDS" bash -o pipefail -c "$command" restore "${directories[@]}" </dev/null 9<&-
 }
 
 # Prints why the restored files must not replace the old data, or nothing if they may.
@@ -103,17 +111,22 @@ streaming_receiver() {
   done < <(grep -lsaE '^postgres: (.*: )?walreceiver' /proc/[0-9]*/cmdline)
 }
 
-# Waits until the restored server streams, and sets restore_error if it does not. A server that cannot use the primary's
-# WAL restarts its receiver again and again, so the same receiver must be found several times.
-await_streaming() { # PID_OF_START_COMMAND
-  local receiver previous='' repeats=0 segment newest='' advanced=$SECONDS
+# A server that cannot use the primary's WAL restarts its receiver again and again, so the same receiver must be found
+# several times.
+streams_steadily() {
+  local receiver
+  receiver=$(streaming_receiver)
+  [ -n "$receiver" ] || return
+  if [ "$receiver" = "${last_receiver-}" ]; then receiver_repeats=$((receiver_repeats + 1)); else last_receiver=$receiver receiver_repeats=0; fi
+  [ "$receiver_repeats" -ge 2 ]
+}
+
+# Waits until the restored server passes the test, and sets restore_error if it does not.
+await_recovery() { # PID_OF_START_COMMAND TEST
+  local segment newest='' advanced=$SECONDS
   read_control
   while sleep 1; do
-    receiver=$(streaming_receiver)
-    if [ -n "$receiver" ]; then
-      if [ "$receiver" = "$previous" ]; then repeats=$((repeats + 1)); else previous=$receiver repeats=0; fi
-      [ "$repeats" -lt 2 ] || return 0
-    fi
+    ! "$2" || return 0
     segment=$(find "$DATA/pg_wal/archive_status" -printf '%f\n' 2>/dev/null | grep -oE '^[0-9A-F]{24}' | LC_ALL=C sort | tail -n 1 || true)
     [ "$segment" = "$newest" ] || newest=$segment advanced=$SECONDS
     if [ ! -d "/proc/$1" ] && ! is_running; then
@@ -139,7 +152,7 @@ catch_up() {
   prepare_timeline_switches
   start_server 9<&- & # systemd may wait forever for a server that lacks WAL
   starter=$!
-  await_streaming "$starter"
+  await_recovery "$starter" streams_steadily
   [ -z "$restore_error" ] || stop_server
   wait "$starter" || true
   remove_temporary_settings

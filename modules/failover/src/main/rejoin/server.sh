@@ -220,14 +220,20 @@ start_server() {
 # WAL for longer before it accepts connections.
 start_standby() { start_server || is_running; }
 
+# Prints a colon and the last fatal error that the server has logged since then, or nothing.
+logged_error() { # EPOCH_SECONDS
+  local error
+  error=$(cd "$DATA" && as_postgres find -H "$(configured log_directory | grep . || echo log)" start.log ${debian_log:+"$debian_log"} -maxdepth 1 -type f \
+    -newermt "@$1" -exec tail -qn 20 {} + 2>/dev/null | grep -E 'FATAL|PANIC' | grep -v 'the database system is' | tail -n 1) || true
+  echo "${error:+: ${error#*:  }}"
+}
+
 # Starts the server, or ends the script with the error that the server logged.
 start_or_explain() { # NAME
-  local started error
+  local started
   started=$(($(date +%s) - 1))
   ! start_standby || return 0
-  error=$(cd "$DATA" && as_postgres find -H "$(configured log_directory | grep . || echo log)" start.log ${debian_log:+"$debian_log"} -maxdepth 1 -type f \
-    -newermt "@$started" -exec tail -qn 20 {} + 2>/dev/null | grep -E 'FATAL|PANIC' | grep -v 'the database system is' | tail -n 1) || true
-  die "$1 failed to start${error:+: ${error#*:  }}. Check its log${systemd_unit:+ and the journal of $systemd_unit}."
+  die "$1 failed to start$(logged_error "$started"). Check its log${systemd_unit:+ and the journal of $systemd_unit}."
 }
 
 read_control() { controlled=$(as_postgres env LC_ALL=C "$BIN/pg_controldata" -D "$DATA" 2>&1); }

@@ -17,6 +17,7 @@ EXTENSION_DATA='pg_tde|pg_encryption|pg_foreign_file|cstore_fdw|orioledb_.*'
                                         # names in the data directory that hold data of extensions, and so come from the primary
 RESTORE=                                # shell command that restores a backup into the empty directory %p. It is tried
                                         # before pg_basebackup; see docs/operations/wal-archive.md
+RESTORE_TO=                             # like RESTORE, for a backup from before the time %t; see docs/operations/restore.md
 RESTORE_TABLESPACE=                     # appended to RESTORE for each tablespace: %o is its OID, %p its directory
 RESTORE_SECONDS=7200                    # time limit for the restore and its WAL replay
 RESTORE_STALL_SECONDS=300               # time limit for a restored server to get its next WAL segment
