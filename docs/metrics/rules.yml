@@ -152,6 +152,14 @@ groups:
           summary: A cluster no longer archives WAL
           description: Backups cannot be recovered to the present. The Readiness page names the cluster and the cause.
           runbook_url: docs/reference/alerts.md#archiving-stopped
+      - alert: FailoverBackupOverdue
+        expr: max(failover_readiness_findings{check=~"backup-too-old|backup-unverified"}) > 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: A cluster has no recent backup, or its age cannot be checked
+          description: The Readiness page names the cluster and the cause.
+          runbook_url: docs/reference/alerts.md#backup-overdue
       - alert: FailoverArchiveGap
         expr: max(failover_readiness_findings{check=~"archive-gap|archive-gap-permanent"}) > 0
         for: 1m

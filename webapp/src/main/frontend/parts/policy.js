@@ -49,6 +49,7 @@ const GROUPS = {
   "WAL and slots": {
     wal_retention_bytes: ["WAL retention", (value) => (value === 0 ? "not managed" : bytes(value))],
     slot_limit_bytes: ["Slot limit", (value) => (value === 0 ? "no limit" : `${bytes(value)} of WAL`)],
+    max_backup_age_ms: ["Maximum backup age", (value) => (value === 0 ? "not checked" : duration(value))],
     preserve_logical_slots: ["Logical slots in a switchover", (value) => (value ? "preserved" : "not managed")],
   },
   "Monitoring": {

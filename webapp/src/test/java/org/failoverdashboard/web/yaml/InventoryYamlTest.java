@@ -67,7 +67,8 @@ class InventoryYamlTest {
                         true,
                         1L << 30,
                         60_000L,
-                        "manual"),
+                        "manual",
+                        12L),
                     true,
                     List.of("production", "team:payments"),
                     List.of(node("0123")))));

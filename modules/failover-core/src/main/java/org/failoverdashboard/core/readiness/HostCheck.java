@@ -23,6 +23,8 @@ public record HostCheck(String node, Subject subject, String peer, Status status
     UNIT("systemd unit"),
     GUARD("guard"),
     FILES("file permissions"),
+    /** Its result applies to the cluster, and only one host needs to know it. */
+    BACKUP("backup age"),
     /** The dry run of a rejoin after a crash. */
     REJOIN("rejoin"),
     /** The login with which the node would rejoin. */
@@ -78,7 +80,7 @@ public record HostCheck(String node, Subject subject, String peer, Status status
     return status == Status.FAILED
         && switch (subject) {
           case ACCESS, SCRIPT, SUDO -> true;
-          case SCRIPT_VERSION, SPACE, SHARED_MEMORY, UNIT, GUARD, FILES, REJOIN -> false;
+          case SCRIPT_VERSION, SPACE, SHARED_MEMORY, UNIT, GUARD, FILES, BACKUP, REJOIN -> false;
           case REPLICATION_LOGIN -> copySource == null || copySource.equals(peer);
           case STREAMING_LOGIN, REWIND_LOGIN -> copySource == null;
         };

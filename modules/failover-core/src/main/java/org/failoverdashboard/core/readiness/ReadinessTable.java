@@ -57,6 +57,7 @@ public final class ReadinessTable {
               SynchronizedSlotChecks.CHECKS,
               HookChecks.CHECKS,
               ArchiveChecks.CHECKS,
+              BackupChecks.CHECKS,
               MaintenanceChecks.CHECKS)
           .flatMap(List::stream)
           .toList();

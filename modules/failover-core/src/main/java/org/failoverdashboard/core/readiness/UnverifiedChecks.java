@@ -148,6 +148,7 @@ final class UnverifiedChecks {
   private static Stream<Hit> findUnverifiedHostChecks(ReadinessContext context) {
     return context.deployment().hostChecks().stream()
         .filter(check -> check.status() == Status.UNVERIFIED && !context.isMonitorOnly())
+        .filter(check -> check.subject() != Subject.BACKUP)
         .map(check ->
             Hit.clusterWide(
                 check.node(),

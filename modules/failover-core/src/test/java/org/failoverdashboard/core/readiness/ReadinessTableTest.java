@@ -116,6 +116,10 @@ class ReadinessTableTest {
         new Case(it -> it.hostFails(HostCheck.Subject.UNIT, ""), "host-unit beta"),
         new Case(it -> it.hostFails(HostCheck.Subject.GUARD, ""), "host-guard beta"),
         new Case(it -> it.hostFails(HostCheck.Subject.FILES, ""), "host-files beta"),
+        new Case(it -> it.hostFails(HostCheck.Subject.BACKUP, ""), "backup-too-old"),
+        new Case(
+            it -> it.hostCheck("beta", HostCheck.Subject.BACKUP, "", HostCheck.Status.UNVERIFIED),
+            "backup-unverified"),
         new Case(it -> it.hostFails(HostCheck.Subject.REJOIN, "gamma"), "host-rejoin beta"),
         new Case(
             it ->

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.hosts;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -55,6 +56,10 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
             .filter(peer -> cluster.needsApproval(peer, node.id()))
             .map(peer -> peer.replicationAddress().toString())
             .collect(Collectors.joining(",", "--on-approval=", "")));
+    Duration maxBackupAge = cluster.policy().maxBackupAge();
+    if (!maxBackupAge.isZero()) {
+      arguments.add(2, "--max-backup-age=" + maxBackupAge.toSeconds());
+    }
     return arguments;
   }
 
@@ -105,6 +110,10 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
       checks.removeIf(it -> it.detail().equals(NO_RESULT)); // An older script has fewer tests.
     }
     return checks;
+  }
+
+  HostCheck parseBackupCheck(String output) {
+    return parseCheck(Subject.BACKUP, "", "", output);
   }
 
   private List<HostCheck> startFailureChecks(CommandRunner.Result result) {

@@ -56,7 +56,8 @@ public final class HostMonitor {
       List<Node> nodes,
       @Nullable NodeId primary,
       Map<Node, HostAccess> access,
-      Map<Node, Instant> started) {}
+      Map<Node, Instant> started,
+      Duration maxBackupAge) {}
 
   private record Outcome(Topology topology, long startNanos, List<HostCheck> checks) {}
 
@@ -76,12 +77,12 @@ public final class HostMonitor {
 
   /** Returns the latest results without waiting. */
   public HostFacts facts(ClusterObservations cluster) {
-    if (cluster.nodes().size() < 2) {
-      return HostFacts.NONE;
-    }
     Topology topology = topology(cluster);
+    List<HostCheck> checks = backupChecks(cluster, topology);
+    if (cluster.nodes().size() < 2) {
+      return new HostFacts(false, checks);
+    }
     Optional<Outcome> outcome = currentOutcome(cluster).filter(it -> !isOlderThan(it, MAX_AGE));
-    List<HostCheck> checks = new ArrayList<>();
     for (Node node : topology.nodes()) {
       if (!topology.access().containsKey(node)) {
         checks.add(HostCheck.notRun(node.name(), "no host access is set up"));
@@ -90,12 +91,34 @@ public final class HostMonitor {
       } else {
         // A host that is down has its own finding and alert.
         outcome.get().checks().stream()
-            .filter(check -> check.node().equals(node.name()))
+            .filter(check -> check.node().equals(node.name()) && check.subject() != Subject.BACKUP)
             .filter(check -> topology.started().containsKey(node) || !check.failed(Subject.ACCESS))
             .forEach(checks::add);
       }
     }
     return new HostFacts(topology.access().size() == topology.nodes().size(), checks);
+  }
+
+  /** The age of a backup does not depend on the roles of the servers, so it outlasts a restart. */
+  private List<HostCheck> backupChecks(ClusterObservations cluster, Topology topology) {
+    List<HostCheck> checks = new ArrayList<>();
+    Outcome outcome = outcomesByCluster.get(cluster.cluster().id());
+    if (!topology.maxBackupAge().isZero() && topology.access().isEmpty()) {
+      topology
+          .nodes()
+          .forEach(node ->
+              checks.add(
+                  new HostCheck(
+                      node.name(),
+                      Subject.BACKUP,
+                      "",
+                      Status.UNVERIFIED,
+                      "no host access is set up")));
+    } else if (outcome != null
+        && outcome.topology().maxBackupAge().equals(topology.maxBackupAge())) {
+      outcome.checks().stream().filter(it -> it.subject() == Subject.BACKUP).forEach(checks::add);
+    }
+    return checks;
   }
 
   /** Starts the most overdue checks without waiting. */
@@ -159,7 +182,12 @@ public final class HostMonitor {
     CommandRunner.Result result =
         script.run(
             node, report.scriptArguments(cluster), CHECK_TIMEOUT, output::expectsMore, output::add);
-    return report.parseChecks(output.withStallAsTimeout(result), output.text());
+    List<HostCheck> checks =
+        new ArrayList<>(report.parseChecks(output.withStallAsTimeout(result), output.text()));
+    if (!topology.maxBackupAge().isZero()) {
+      checks.add(report.parseBackupCheck(output.text()));
+    }
+    return checks;
   }
 
   /** No check starts during an outage, when it could take a WAL sender that a standby needs. */
@@ -171,7 +199,10 @@ public final class HostMonitor {
             .map(it ->
                 isOlderThan(
                     it,
-                    it.checks().stream().allMatch(check -> check.status() == Status.PASSED)
+                    it.checks().stream()
+                            .allMatch(check ->
+                                check.status() == Status.PASSED
+                                    || check.subject() == Subject.BACKUP)
                         ? CHECK_INTERVAL
                         : RETRY_INTERVAL))
             .orElse(true);
@@ -215,6 +246,10 @@ public final class HostMonitor {
           .ifPresent(state -> startTimes.put(node, state.startedAt()));
     }
     return new Topology(
-        cluster.nodes().stream().map(NodeObservations::node).toList(), primary, access, startTimes);
+        cluster.nodes().stream().map(NodeObservations::node).toList(),
+        primary,
+        access,
+        startTimes,
+        cluster.cluster().policy().maxBackupAge());
   }
 }

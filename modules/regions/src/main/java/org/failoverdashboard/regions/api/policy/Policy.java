@@ -48,6 +48,7 @@ import java.util.List;
  * @param evacuateAfter how long the primary's region must be degraded before an automatic
  *     switchover; zero disables it
  * @param otherDomains whether a standby outside the primary's failure domain needs approval
+ * @param maxBackupAge how old the last backup may be; zero disables the check
  */
 public record Policy(
     boolean automaticFailover,
@@ -80,7 +81,8 @@ public record Policy(
     boolean preserveLogicalSlots,
     long walRetentionBytes,
     Duration evacuateAfter,
-    OtherDomains otherDomains) {
+    OtherDomains otherDomains,
+    Duration maxBackupAge) {
 
   /**
    * The defaults with the fastest profile. They also complete stored policies that predate a field.

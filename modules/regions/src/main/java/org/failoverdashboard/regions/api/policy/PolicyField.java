@@ -53,7 +53,8 @@ public enum PolicyField {
   /** Off for stored policies, because it needs disk space. */
   WAL_RETENTION_BYTES(0L, 0, Unit.TEBIBYTE),
   EVACUATE_AFTER_MS(0L, 0, Unit.DAY_MS),
-  OTHER_DOMAINS("automatic");
+  OTHER_DOMAINS("automatic"),
+  MAX_BACKUP_AGE_MS(0L, 0, 366 * Unit.DAY_MS);
 
   /** Constants for the defaults and limits. */
   private static final class Unit {

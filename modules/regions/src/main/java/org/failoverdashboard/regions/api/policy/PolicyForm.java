@@ -41,7 +41,8 @@ public record PolicyForm(
     @Nullable Boolean preserveLogicalSlots,
     @Nullable Long walRetentionBytes,
     @Nullable Long evacuateAfterMs,
-    @Nullable String otherDomains) {
+    @Nullable String otherDomains,
+    @Nullable Long maxBackupAgeMs) {
 
   /** Nothing declared. */
   public static final PolicyForm EMPTY = PolicyField.emptyForm();
