@@ -40,9 +40,28 @@ public record ClientAccess(
     }
     List<HbaEntry> here = possibleEntries(client);
     List<HbaEntry> there = primary.possibleEntries(client);
-    if (here.equals(there) && here.stream().noneMatch(HbaEntry::dependsOnHost)) {
+    return here.equals(there) && here.stream().noneMatch(HbaEntry::dependsOnHost)
+        ? Optional.empty()
+        : difference(client, here, there);
+  }
+
+  /**
+   * Explains why a client that the same server admitted before an edit may not be admitted now.
+   * {@link Transport#LOCAL} means a Unix socket here.
+   */
+  public Optional<String> lockout(Dependent client, ClientAccess before) {
+    List<HbaEntry> now = possibleEntries(client);
+    List<HbaEntry> earlier = before.possibleEntries(client);
+    if (now.equals(earlier) || earlier.stream().allMatch(HbaEntry::rejects)) {
       return Optional.empty();
     }
+    return now.stream().allMatch(HbaEntry::rejects)
+        ? Optional.of(now.isEmpty() ? "no entry matches" : "an entry rejects it")
+        : difference(client, now, earlier);
+  }
+
+  private static Optional<String> difference(
+      Dependent client, List<HbaEntry> here, List<HbaEntry> there) {
     if (!here.getLast().matches(client) || here.stream().anyMatch(HbaEntry::rejects)) {
       return Optional.of("only the server can resolve the entry for " + here.getFirst().address());
     }

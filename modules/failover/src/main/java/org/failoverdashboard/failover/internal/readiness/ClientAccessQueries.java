@@ -51,28 +51,7 @@ final class ClientAccessQueries {
       group by 1, 2, 3, 4, 5, 6, 7 order by 1 desc, 2, 3, 4, 5, 6, 7 limit ?
       """;
 
-  /**
-   * Expands groups and, from version 16, regular expressions. {@code pg_has_role} would make a
-   * superuser a member of every group, which pg_hba.conf does not (hba.c, {@code is_member}).
-   */
-  private static final String ENTRIES_SQL =
-      """
-      select type as entry_type,
-        database || array(select datname::text from pg_database, unnest(database) token
-          where case when regexes and token like '/%' then datname ~ regexp_replace(token, '^/', '') end order by 1),
-        user_name || array(
-          with recursive members as (
-            select oid from pg_roles, unnest(user_name) token
-            where token = '+' || rolname
-            union select member from pg_auth_members join members on roleid = members.oid)
-          select pg_get_userbyid(oid)::text from members
-          union select rolname::text from pg_roles, unnest(user_name) token
-          where regexes and token like '/%' and case when regexes and token like '/%' then rolname ~ regexp_replace(token, '^/', '') end
-          order by 1),
-        address, coalesce(netmask, ''), auth_method
-      from pg_hba_file_rules, (select current_setting('server_version_num')::int >= 160000 as regexes) version
-      where type like 'host%'
-      """;
+  private static final String ENTRIES_SQL = HbaEntry.SELECT_SQL + "where type like 'host%'";
 
   private ClientAccessQueries() {}
 
