@@ -10,7 +10,10 @@ import { clusterTone, diagnosisLook, NETWORK_DEGRADED, nodeLook } from "./words.
 
 export const SHOW_CHECKS = { tab: "readiness", word: "Show the checks" };
 const SHOW_REPLICATION = { tab: "replication", word: "Show replication" };
-export const JOB_KINDS = { RESTART: "Rolling restart", REBUILD: "Rebuild" };
+export const JOB_KINDS = { RESTART: "Rolling restart", REBUILD: "Rebuild", RESTORE: "Restore", ACCEPT_RESTORE: "Restore acceptance", CONFIGURE: "Configuration change", ROTATE_PASSWORDS: "Password rotation" };
+
+/** Whether only the command line can continue the job, because it uses the user's own SSH access. */
+export const needsClient = (steps) => steps.some(({ action }) => action === "PATCH" || action === "CHANGE_NODES");
 
 /** Returns the action that fixes a readiness finding, or null if the fix is on the server. */
 export const fixFor = ({ fix, node }) =>
@@ -113,6 +116,7 @@ function fromJob({ id, kind, state, detail, steps }) {
   const problem = { key: id, cause: detail };
   if (state === "FAILED") {
     const look = { word: `${JOB_KINDS[kind]} failed`, icon: "down", tone: "failed" };
+    if (needsClient(steps)) return { ...problem, look, advice: "Fix the cause, then repeat the command in a terminal, or cancel the job." };
     return { ...problem, look, advice: "Fix the cause, then resume the job.", action: { does: "resume-job", node: id, word: "Resume job …" } };
   }
   const step = Math.min(steps.length, steps.filter((each) => each.state === "COMPLETED").length + 1);

@@ -5,7 +5,7 @@ import { moment } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { ask } from "../lib/links.js";
 import { mayAct, mayChange } from "../lib/rights.js";
-import { JOB_KINDS } from "../lib/situation.js";
+import { JOB_KINDS, needsClient } from "../lib/situation.js";
 import { actionLink } from "./action-link.js";
 import { JobAction, Rebuild, Restart, RetryRejoin } from "./job-dialogs.js";
 
@@ -120,7 +120,7 @@ const progress = ({ id, kind, state, reason, requested_by: by, requested_at: at,
     "article",
     { "data-key": id, "data-job": kind },
     h("header", null, h("h3", null, JOB_KINDS[kind]), badge(LOOKS[state]), h("span", { class: "quiet" }, `${by.name}, ${moment(at, now)}: ${reason}`),
-      operator && h("span", { class: "buttons" }, state === "FAILED" && button("resume", id, "Resume job …"), ["RUNNING", "FAILED"].includes(state) && button("cancel", id, "Cancel job …"))),
+      operator && h("span", { class: "buttons" }, state === "FAILED" && !needsClient(steps) && button("resume", id, "Resume job …"), ["RUNNING", "FAILED"].includes(state) && button("cancel", id, "Cancel job …"))),
     h("p", { "aria-live": "polite" }, detail),
     copy && h("progress", { "aria-label": "Base backup", max: copy.bytes_total, value: copy.bytes_total && copy.bytes_done }),
     h("ol", { "data-key": "steps" }, steps.map((step) =>

@@ -18,6 +18,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.core.api.Dependent;
 import org.failoverdashboard.core.api.Dependent.DependentKind;
+import org.failoverdashboard.core.api.Dependent.Transport;
 import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.core.api.TrackedDependent.DependentStatus;
 import org.failoverdashboard.failover.api.DependentService;
@@ -45,6 +46,7 @@ public class DependentsResource {
       String user,
       String database,
       String address,
+      Transport transport,
       String slot,
       DependentStatus status,
       Instant since,
@@ -58,6 +60,7 @@ public class DependentsResource {
           it.user(),
           it.database(),
           it.address(),
+          it.transport(),
           it.slot(),
           entry.status(),
           entry.since(),

@@ -212,12 +212,17 @@ public class AlertMonitor {
             .isPresent();
   }
 
-  /** A requested restart in place is no failure. The job releases a primary that stays down. */
+  /**
+   * A restart in place is no failure, and neither is the fence of an accepted restore. The job
+   * releases a primary that stays down.
+   */
   private boolean isRestartingPrimary(ClusterId cluster) {
     return monitoring
         .cluster(cluster)
         .flatMap(it -> it.observations().primary())
-        .filter(it -> MaintenanceJob.holds(it.node()))
+        .filter(it ->
+            MaintenanceJob.holds(it.node())
+                || MaintenanceJob.isHeldBy(it.node(), MaintenanceJob.AWAITING_REBUILD_ACTOR))
         .isPresent();
   }
 }

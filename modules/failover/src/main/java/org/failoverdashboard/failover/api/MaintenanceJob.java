@@ -9,7 +9,7 @@ import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rolling restart or a standby rebuild.
+ * A planned change of a cluster's servers, such as a rolling restart or a standby rebuild.
  *
  * @param endedAt null while it is running or being canceled
  * @param detail the current activity, or the result
@@ -30,12 +30,31 @@ public record MaintenanceJob(
   /** The actor that puts nodes in maintenance for a job. */
   public static final Actor ACTOR = Actor.rule("maintenance-job");
 
+  /** The actor that keeps a node in maintenance while its data differs from the primary's. */
+  public static final Actor AWAITING_REBUILD_ACTOR = Actor.rule("awaiting-rebuild");
+
   public enum JobKind {
     RESTART,
-    REBUILD;
+    REBUILD,
+    RESTORE,
+    ACCEPT_RESTORE,
+    CONFIGURE,
+    ROTATE_PASSWORDS;
 
     public String label() {
-      return this == RESTART ? "rolling restart" : "rebuild";
+      return switch (this) {
+        case RESTART -> "rolling restart";
+        case REBUILD -> "rebuild";
+        case RESTORE -> "restore";
+        case ACCEPT_RESTORE -> "restore acceptance";
+        case CONFIGURE -> "configuration change";
+        case ROTATE_PASSWORDS -> "password rotation";
+      };
+    }
+
+    /** Whether the command line client does all the work, and the job only records it. */
+    public boolean isRunByClient() {
+      return this == CONFIGURE || this == ROTATE_PASSWORDS;
     }
   }
 
@@ -53,11 +72,17 @@ public record MaintenanceJob(
     RESTART_PRIMARY,
     SWITCHOVER,
     REBUILD,
-    REWIND;
+    REWIND,
+    /** The command line client updates or reboots the host, and the standby is then restarted. */
+    PATCH,
+    RESTORE,
+    ACCEPT_RESTORE,
+    /** The command line client changes all nodes. */
+    CHANGE_NODES;
 
     /** Whether it runs the rejoin command. */
     public boolean rebuilds() {
-      return this == REBUILD || this == REWIND;
+      return this == REBUILD || this == REWIND || this == RESTORE;
     }
 
     /** Returns a pending step. */
@@ -69,6 +94,10 @@ public record MaintenanceJob(
             case SWITCHOVER -> "Switch over to " + node;
             case REBUILD -> "Rebuild " + node + " from a base backup";
             case REWIND -> "Save the diverged WAL of " + node + " and rewind it";
+            case PATCH -> "Patch standby " + node;
+            case RESTORE -> "Restore " + node;
+            case ACCEPT_RESTORE -> "Fence the primary, and promote the restored node " + node;
+            case CHANGE_NODES -> "Change all nodes";
           };
       return new JobStep(this, node, description, StepState.PENDING, null, null, null);
     }
@@ -109,6 +138,10 @@ public record MaintenanceJob(
           output);
     }
 
+    public JobStep describedAs(String text) {
+      return new JobStep(action, node, text, state, startedAt, endedAt, output);
+    }
+
     public JobStep withOutput(String text) {
       return new JobStep(action, node, description, state, startedAt, endedAt, text);
     }
@@ -127,7 +160,11 @@ public record MaintenanceJob(
 
   /** Whether a job, not a user, has put the node in maintenance. */
   public static boolean holds(Node node) {
+    return isHeldBy(node, ACTOR);
+  }
+
+  public static boolean isHeldBy(Node node, Actor holder) {
     Suspension maintenance = node.maintainedBy();
-    return node.maintenance() && maintenance != null && maintenance.by().equals(ACTOR);
+    return node.maintenance() && maintenance != null && maintenance.by().equals(holder);
   }
 }

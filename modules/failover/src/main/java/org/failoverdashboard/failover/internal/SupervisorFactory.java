@@ -10,7 +10,6 @@ import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.FailoverRepository;
-import org.failoverdashboard.core.supervise.ObservedNodeState;
 import org.failoverdashboard.core.supervise.Poolers;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.SupervisorContext;
@@ -18,12 +17,10 @@ import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
-import org.failoverdashboard.failover.internal.servers.JdbcNodeOperations;
+import org.failoverdashboard.failover.internal.servers.NodeOperationsFactory;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
 import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
-import org.failoverdashboard.failover.internal.servers.WalSenderBlocker;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
-import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Creates the supervisor of each cluster. */
@@ -32,8 +29,7 @@ record SupervisorFactory(
     MonitoringService monitoring,
     FailoverRepository repository,
     Leadership leadership,
-    NodeConnections connections,
-    WalSenderBlocker walSenderBlocker,
+    NodeOperationsFactory servers,
     SnapshotFactory snapshots,
     PreflightChecks readiness,
     ManagerClient managers,
@@ -55,8 +51,7 @@ record SupervisorFactory(
             monitoring,
             repository,
             leadership,
-            new JdbcNodeOperations(
-                connections, new ObservedNodeState(monitoring, cluster), walSenderBlocker, time),
+            servers.forCluster(cluster),
             new VirtualThreadExecutor(threads),
             emitter,
             time,

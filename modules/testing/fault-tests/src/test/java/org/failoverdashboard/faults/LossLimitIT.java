@@ -13,7 +13,6 @@ import org.failoverdashboard.common.postgres.GatedList;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.failover.api.MaintenanceJob;
-import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
 import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
@@ -225,8 +224,7 @@ class LossLimitIT {
   @Test
   void rollingRestartNeedsPermissionToCommitWithoutTheDistantStandby() throws SQLException {
     MaintenanceJobService jobs = home.instance().maintenanceJobs();
-    JobRequest request =
-        new JobRequest(JobKind.RESTART, "test", null, true, false, false, List.of(), false);
+    JobRequest request = JobRequest.restart("test", null, true, false, false, List.of(), false);
     lab.rejoinTarget().open();
     lab.policy(Policies.withFields(POLICY, "on_no_standby", "block"));
     lab.await(

@@ -15,7 +15,6 @@ import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.api.MaintenanceJob;
-import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobStep;
 import org.failoverdashboard.failover.api.MaintenanceJob.StepAction;
@@ -314,7 +313,6 @@ class RollingRestartIT extends DedicatedLab {
   }
 
   private static JobRequest request(boolean switchBack, boolean pendingOnly, boolean inPlace) {
-    return new JobRequest(
-        JobKind.RESTART, "test", null, switchBack, pendingOnly, inPlace, List.of(), false);
+    return JobRequest.restart("test", null, switchBack, pendingOnly, inPlace, List.of(), false);
   }
 }

@@ -11,15 +11,12 @@ import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.supervise.FailoverRepository;
-import org.failoverdashboard.core.supervise.ObservedNodeState;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.failover.internal.servers.JdbcNodeOperations;
-import org.failoverdashboard.failover.internal.servers.WalSenderBlocker;
+import org.failoverdashboard.failover.internal.servers.NodeOperationsFactory;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
-import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -36,8 +33,7 @@ record EmergencyContext(
     MonitoringService monitoring,
     SnapshotFactory snapshots,
     FailoverRepository repository,
-    NodeConnections connections,
-    WalSenderBlocker walSenderBlocker,
+    NodeOperationsFactory nodeOperations,
     ParallelExecutor executor,
     HookRunner hooks,
     HookSettings commands,
@@ -53,8 +49,7 @@ record EmergencyContext(
   }
 
   NodeOperations servers(ClusterId cluster) {
-    return new JdbcNodeOperations(
-        connections, new ObservedNodeState(monitoring, cluster), walSenderBlocker, time);
+    return nodeOperations.forCluster(cluster);
   }
 
   DecisionSnapshot snapshot(ClusterId cluster) {

@@ -16,26 +16,27 @@ import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.CopyProgress;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
 import org.failoverdashboard.failover.api.MaintenanceJob.StepAction;
 import org.failoverdashboard.failover.api.MaintenanceJob.StepState;
 import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.failover.internal.maintenance.JobRun.StepException;
 import org.failoverdashboard.failover.internal.maintenance.NodeInspector.Inspection;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
-import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.hooks.Hook;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * Runs the restart or rejoin command for one node, which is in maintenance until it has caught up.
  *
- * <p>Invariant: only a user repeats a command. A new leader instance waits for the effect of its
- * predecessor's command, which may still be running on the host.
+ * <p>Invariant: a command is not repeated while it may still be running. A new leader instance
+ * waits for the effect of its predecessor's command, unless the host says that a rebuild has ended.
  */
 final class CommandStep {
   private static final Logger LOG = System.getLogger(CommandStep.class.getName());
@@ -47,6 +48,9 @@ final class CommandStep {
 
   /** How long a node may refuse connections after its command has succeeded. */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Duration STATUS_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration FAILOVER_HEAD_START = Duration.ofSeconds(5);
 
   private final JobContext context;
   private final JobRun run;
@@ -68,15 +72,22 @@ final class CommandStep {
 
   void execute() throws InterruptedException {
     if (run.currentStep().state() == StepState.PENDING) {
-      run.await(JobRun.READY_TIMEOUT, this::findBlocker);
+      StepMaintenance maintenance = new StepMaintenance(context, run);
+      maintenance.awaitReady();
       if (!action.rebuilds() && !prepareRestart()) {
         run.recordOutput("Skipped, because no restart is pending.");
         return;
       }
-      startMaintenance();
+      maintenance.start(MaintenanceJob.ACTOR);
       runCommand();
+    } else if (run.currentStep().state() == StepState.RUNNING && action == StepAction.PATCH) {
+      patchNode(run.stepNode(run.observe().observations()).node());
     } else if (run.currentStep().state() == StepState.RUNNING) {
-      awaitEarlierCommand();
+      if (wasRebuildAbandoned()) {
+        runCommand();
+      } else {
+        awaitEarlierCommand();
+      }
     }
     run.enterState(StepState.VERIFYING, run.progress());
     verifyResult();
@@ -94,43 +105,6 @@ final class CommandStep {
         || !node.version().pendingRestart().isEmpty();
   }
 
-  private Optional<String> findBlocker(ClusterObservations observations) {
-    NodeObservations node = run.stepNode(observations);
-    if (!action.rebuilds() && node.node().maintenance() && !MaintenanceJob.holds(node.node())) {
-      throw new StepException(
-          "A user has put " + nodeName + " in maintenance. End it, then resume the job.");
-    }
-    if (context.snapshots().rejoining().contains(node.node().id())) {
-      return Optional.of("The rejoin command is already running for " + nodeName + ".");
-    }
-    return run.blocker(observations)
-        .or(() ->
-            action == StepAction.RESTART_PRIMARY
-                ? Optional.empty()
-                : MaintenanceRules.quorumBlocker(observations, node));
-  }
-
-  private void startMaintenance() throws InterruptedException {
-    if (!run.stepNode(run.observe().observations()).node().maintenance()) {
-      context.edit(
-          new InventoryEdit.Maintenance(cluster, nodeName, true, run.currentStep().description()),
-          MaintenanceJob.ACTOR);
-    }
-    // Only now can no failover or switchover choose the node, so the blockers are checked again.
-    run.await(
-        JobRun.READY_TIMEOUT,
-        observations -> {
-          NodeObservations node = run.stepNode(observations);
-          if (!node.node().maintenance()) {
-            return Optional.of(nodeName + " is not in maintenance yet.");
-          }
-          return action != StepAction.RESTART_PRIMARY
-                  && MaintenanceRules.awaitsRemovalFromQuorum(observations, node)
-              ? Optional.of(nodeName + " is still a synchronous standby.")
-              : findBlocker(observations);
-        });
-  }
-
   private void runCommand() throws InterruptedException {
     ClusterObservations observations = run.observe().observations();
     NodeObservations node = run.stepNode(observations);
@@ -144,8 +118,10 @@ final class CommandStep {
               .withServerStart(node.lastKnown().map(ServerState::startedAt).orElse(null)));
       if (action.rebuilds()) {
         rebuildNode(observations, node);
+      } else if (action == StepAction.PATCH) {
+        patchNode(node.node());
       } else {
-        restartNode(node.node());
+        restartNode(node.node(), "");
       }
     } catch (NodeOperationException pauseFailure) {
       throw new StepException("The poolers could not be paused: " + pauseFailure.reason() + ".");
@@ -156,8 +132,30 @@ final class CommandStep {
     }
   }
 
+  /** The restart also starts a server whose unit is not enabled at boot. */
+  private void patchNode(Node node) throws InterruptedException {
+    new ClientStep(context, run).awaitResult(this::stopForFailover);
+    run.requireSamePrimary(run.observe());
+    restartNode(node, Objects.requireNonNullElse(run.currentStep().output(), ""));
+  }
+
+  /**
+   * Keeps the node in maintenance for a moment, so that a failover prefers a standby whose host is
+   * not being patched. After that, the new primary may need this node to commit.
+   */
+  private void stopForFailover() {
+    ClusterObserved observed = run.observe();
+    if (observed.diagnosis().kind() != Diagnosis.Kind.PRIMARY_DEAD) {
+      primaryAliveNanos = context.time().nanoTime();
+    } else if (!run.hasElapsed(primaryAliveNanos, FAILOVER_HEAD_START)
+        && observed.observations().others().stream().anyMatch(it -> !it.node().maintenance())) {
+      return;
+    }
+    run.requireSamePrimary(observed);
+  }
+
   /** A configured command comes first, because it may also install packages. */
-  private void restartNode(Node node) throws InterruptedException {
+  private void restartNode(Node node, String earlierOutput) throws InterruptedException {
     Map<String, String> hookVariables = new HashMap<>(Hook.values("node", node));
     hookVariables.put("cluster", cluster);
     CommandRunner.Result result =
@@ -170,7 +168,7 @@ final class CommandStep {
             : context
                 .hostScript()
                 .run(node, List.of("restart"), commandTimeout(), this::pollWhileRunning, _ -> {});
-    run.recordOutput(result.output());
+    run.recordOutput((earlierOutput + "\n" + result.output()).strip());
     if (!result.succeeded()) {
       throw new StepException("The restart command " + result.summary());
     }
@@ -189,7 +187,12 @@ final class CommandStep {
     RejoinAction.Result result =
         action == StepAction.REWIND
             ? context.rejoin().rewind(request, this::pollWhileRunning)
-            : context.rejoin().rebuild(request, this::pollWhileRunning);
+            : context
+                .rejoin()
+                .rebuild(
+                    request,
+                    run.storedJob().job().kind() == JobKind.ACCEPT_RESTORE,
+                    this::pollWhileRunning);
     run.recordOutput(result.output());
     if (result.outdated()) {
       throw new StepException(
@@ -225,6 +228,7 @@ final class CommandStep {
     if (run.observe().diagnosis().kind() != Diagnosis.Kind.PRIMARY_DEAD) {
       primaryAliveNanos = context.time().nanoTime();
     } else if (action == StepAction.RESTART
+        || action == StepAction.PATCH
         || (action == StepAction.RESTART_PRIMARY
             && run.hasElapsed(primaryAliveNanos, MAX_DOWNTIME))) {
       run.releaseNodes();
@@ -251,6 +255,33 @@ final class CommandStep {
             copy.phase(),
             UnitFormat.bytes(copy.bytesDone()),
             totalBytes == null ? "" : " of " + UnitFormat.bytes(totalBytes));
+  }
+
+  /**
+   * A rebuild ends with its SSH connection. Commits may be waiting for this node, so the job must
+   * not wait for the timeout.
+   */
+  private boolean wasRebuildAbandoned() throws InterruptedException {
+    Node node = run.stepNode(run.observe().observations()).node();
+    if (!action.rebuilds() || context.hostScript().access(node).isEmpty()) {
+      return false;
+    }
+    String status = "busy";
+    while (!run.poll(STATUS_INTERVAL, observations -> hasRestarted(run.stepNode(observations)))) {
+      if (!status.equals("busy")) {
+        return status.equals("idle");
+      }
+      run.stopIfCanceling();
+      run.requireSamePrimary(run.observe());
+      run.reportProgress("a previous leader instance started the command.", null);
+      status =
+          context
+              .hostScript()
+              .run(node, List.of("status"), START_TIMEOUT, () -> true, _ -> {})
+              .output()
+              .replaceFirst("(?s).*\n", "");
+    }
+    return false;
   }
 
   private void awaitEarlierCommand() throws InterruptedException {
@@ -316,7 +347,7 @@ final class CommandStep {
       run.awaitCatchUp(commandTimeout(), it -> it.name().equals(nodeName));
     }
     if (action.rebuilds()) {
-      context.releaseRebuiltNode(cluster, node.node());
+      context.releaseHeldNode(cluster, node.node(), nodeName + " was rebuilt");
     }
   }
 

@@ -18,9 +18,12 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.secrets.Sha256;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.core.api.RecordMaps;
+import org.failoverdashboard.failover.api.ClientReport;
 import org.failoverdashboard.failover.api.MaintenanceJob;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobStep;
+import org.failoverdashboard.failover.api.MaintenanceJob.StepState;
 import org.failoverdashboard.failover.api.MaintenanceJobService;
 import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
 import org.failoverdashboard.failover.api.MaintenancePlan;
@@ -30,6 +33,7 @@ import org.failoverdashboard.failover.internal.maintenance.NodeInspector.Inspect
 import org.failoverdashboard.failover.internal.repository.IdempotentRequest;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
@@ -41,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class DefaultMaintenanceJobService implements MaintenanceJobService {
   private static final String BUSY_MESSAGE =
-      "Another restart or rebuild of this cluster is running. Wait for it, or cancel it.";
+      "Another job of this cluster is running. Wait for it, or cancel it.";
 
   /** Limits the connections that open pages cause. */
   private static final Duration VERSIONS_MAX_AGE = Duration.ofSeconds(5);
@@ -100,8 +104,14 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
     PreviewDigest.require(
         previewDigest, plan.previewDigest(), "Cluster " + observations.cluster().name());
     List<JobStep> steps = requireSteps(plan);
-    if (observations.primaryDataReplaced()) {
-      context.holdUntilRebuilt(observations, keyedRequest.by());
+    if (request.kind() == JobKind.REBUILD && observations.primaryDataReplaced()) {
+      // This accepts the data of an upgraded or restored primary.
+      for (NodeObservations standby : observations.others()) {
+        context.holdUntilRebuilt(
+            observations.cluster().name(),
+            standby.node(),
+            keyedRequest.by().name() + " kept the data of the primary");
+      }
     }
     String primary = observations.primary().orElseThrow().node().name();
     UUID jobId = context.emitter().newId();
@@ -154,6 +164,9 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
               + failedJob.job().state().name().toLowerCase(Locale.ROOT)
               + ".");
     }
+    if (failedJob.job().kind().isRunByClient()) {
+      throw conflict("This job cannot be resumed. Run its command again, or cancel the job.");
+    }
     ClusterObservations observations = observeCluster(cluster);
     JobPlanner.clusterBlocker(context, failedJob.job().kind(), observations)
         .ifPresent(blocker -> {
@@ -161,9 +174,13 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
         });
     JobProgress before = failedJob.progress();
     String primary = observations.primary().orElseThrow().node().name();
-    boolean samePrimary = primary.equals(before.primary());
+    // The remaining steps of a restore follow from the state of its nodes.
+    boolean samePlan =
+        primary.equals(before.primary())
+            && failedJob.job().kind() != JobKind.RESTORE
+            && failedJob.job().kind() != JobKind.ACCEPT_RESTORE;
     List<String> hostBlockers =
-        samePrimary
+        samePlan
             ? JobPlanner.hostBlockers(context, before.remainingSteps(), observations)
             : List.of();
     if (!hostBlockers.isEmpty()) {
@@ -171,17 +188,29 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
     }
     List<JobStep> steps = new ArrayList<>(before.completedSteps());
     steps.addAll(
-        samePrimary
+        samePlan
             ? before.remainingSteps().stream().map(it -> it.action().on(it.node())).toList()
             : requireSteps(
                 new JobPlanner(context, failedJob.request(), observations).plan(before)));
     if (!store.resume(
         failedJob,
-        JobProgress.initial(before.originalPrimary(), primary, steps, samePrimary),
+        JobProgress.initial(before.originalPrimary(), primary, steps, samePlan),
         event)) {
       throw conflict(BUSY_MESSAGE);
     }
     return job(cluster, jobId);
+  }
+
+  @Override
+  public MaintenanceJob report(String cluster, UUID jobId, ClientReport report) {
+    MaintenanceJob job = job(cluster, jobId);
+    if (job.steps().stream()
+        .noneMatch(step ->
+            step.state() == StepState.RUNNING && report.stepStartedAt().equals(step.startedAt()))) {
+      throw conflict("That step is not running. " + job.detail());
+    }
+    store.saveClientReport(jobId, report);
+    return job;
   }
 
   @Override

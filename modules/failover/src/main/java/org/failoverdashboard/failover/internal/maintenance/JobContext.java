@@ -7,6 +7,7 @@ import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.supervise.FailoverRepository;
 import org.failoverdashboard.core.supervise.Poolers;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
@@ -14,14 +15,14 @@ import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
+import org.failoverdashboard.failover.internal.archive.ArchiveGapStore;
 import org.failoverdashboard.failover.internal.hosts.HostMonitor;
 import org.failoverdashboard.failover.internal.hosts.HostScript;
 import org.failoverdashboard.failover.internal.operations.DefaultOperationService;
+import org.failoverdashboard.failover.internal.servers.NodeOperationsFactory;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
-import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
-import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
@@ -48,13 +49,16 @@ public record JobContext(
     RejoinCommand rejoin,
     HostScript hostScript,
     HostMonitor hosts,
+    NodeOperationsFactory servers,
+    FailoverRepository records,
+    ArchiveGapStore archiveGaps,
     Leadership leadership,
     EventEmitter emitter,
     Time time) {
   @Inject
   public JobContext {}
 
-  private static final Actor AWAITING_REBUILD_ACTOR = Actor.rule("awaiting-rebuild");
+  static final Actor RESTORE_ACTOR = Actor.rule("restore-cluster");
 
   ClusterObserved observe(ClusterId cluster) {
     return monitoring
@@ -79,32 +83,33 @@ public record JobContext(
                 MaintenanceJob.ACTOR));
   }
 
-  /**
-   * Accepts the data of an upgraded or restored primary, by putting its standbys in maintenance.
-   */
-  void holdUntilRebuilt(ClusterObservations observations, Actor actor) {
-    for (NodeObservations standby : observations.others()) {
-      if (!standby.node().maintenance()) {
-        edit(
-            new InventoryEdit.Maintenance(
-                observations.cluster().name(),
-                standby.node().name(),
-                true,
-                actor.name() + " kept the data of the primary, so this node needs a rebuild"),
-            AWAITING_REBUILD_ACTOR);
-      }
+  /** Puts a node in maintenance, because its data no longer matches the primary's. */
+  void holdUntilRebuilt(String cluster, Node node, String cause) {
+    if (!node.maintenance()) {
+      edit(
+          new InventoryEdit.Maintenance(
+              cluster, node.name(), true, cause + ", so this node needs a rebuild"),
+          MaintenanceJob.AWAITING_REBUILD_ACTOR);
     }
   }
 
   static boolean awaitsRebuild(Node node) {
-    return node.maintainedBy() != null && node.maintainedBy().by().equals(AWAITING_REBUILD_ACTOR);
+    return MaintenanceJob.isHeldBy(node, MaintenanceJob.AWAITING_REBUILD_ACTOR);
   }
 
-  void releaseRebuiltNode(String cluster, Node node) {
-    if (awaitsRebuild(node)) {
+  static boolean holdsRestore(Node node) {
+    return MaintenanceJob.isHeldBy(node, RESTORE_ACTOR);
+  }
+
+  /** Whether its maintenance outlasts the job that started it, and ends with a rebuild. */
+  static boolean isHeld(Node node) {
+    return awaitsRebuild(node) || holdsRestore(node);
+  }
+
+  void releaseHeldNode(String cluster, Node node, String reason) {
+    if (isHeld(node)) {
       edit(
-          new InventoryEdit.Maintenance(cluster, node.name(), false, node.name() + " was rebuilt"),
-          AWAITING_REBUILD_ACTOR);
+          new InventoryEdit.Maintenance(cluster, node.name(), false, reason), MaintenanceJob.ACTOR);
     }
   }
 

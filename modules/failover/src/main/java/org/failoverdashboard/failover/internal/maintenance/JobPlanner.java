@@ -37,6 +37,9 @@ final class JobPlanner {
   private static final String NO_REJOIN_MESSAGE =
       "No rejoin command is configured. Set FAILOVER_REJOIN_COMMAND, or run failover setup.";
 
+  private static final String SHUTDOWN_MESSAGE =
+      "The hosts were not checked, because this instance is shutting down.";
+
   private final JobContext context;
   private final JobRequest request;
   private final ClusterObservations observations;
@@ -62,6 +65,12 @@ final class JobPlanner {
       return Optional.of(
           "The cluster is only monitored. Use its own manager, for example patronictl restart or reinit.");
     }
+    if (kind.isRunByClient()) {
+      // The client checks the servers over SSH, and may be repairing the logins of the instances.
+      return observations.primary().isPresent()
+          ? Optional.empty()
+          : Optional.of("The cluster has no primary yet.");
+    }
     if (!context.readiness().cached(cluster.id()).isOurs()) {
       return Optional.of(
           "The ownership of the cluster has not been checked yet. Try again in a few seconds.");
@@ -86,6 +95,11 @@ final class JobPlanner {
     }
     return observations.primary().filter(NodeObservations::acceptsWrites).isPresent()
             || (kind == JobKind.REBUILD && observations.primaryDataReplaced())
+            || (kind == JobKind.ACCEPT_RESTORE
+                && observations
+                    .primary()
+                    .filter(it -> JobContext.holdsRestore(it.node()))
+                    .isPresent())
         ? Optional.empty()
         : Optional.of("The primary does not accept writes. Restore it or fail over first.");
   }
@@ -121,18 +135,16 @@ final class JobPlanner {
                 .cluster()
                 .node(request.node())
                 .orElseThrow(() ->
-                    request.kind() == JobKind.REBUILD
+                    request.kind() != JobKind.RESTART
                         ? new NotInInventoryException(
                             observations.cluster().name() + " has no node " + request.node() + ".")
                         : new InvalidInputException(
                             List.of(OperationService.unknownTarget(observations.cluster()))));
     clusterBlocker(context, request.kind(), observations).ifPresent(blockers::add);
-    if (blockers.isEmpty() && request.kind() == JobKind.REBUILD) {
-      planRebuild(observations.node(Objects.requireNonNull(requestedNode).id()).orElseThrow());
-    } else if (blockers.isEmpty()) {
-      planRestart(observations.primary().orElseThrow().node().name(), previousProgress);
+    if (blockers.isEmpty()) {
+      planSteps(requestedNode, previousProgress);
     }
-    if (blockers.isEmpty() && !steps.isEmpty()) {
+    if (blockers.isEmpty() && !steps.isEmpty() && !request.kind().isRunByClient()) {
       blockers.addAll(hostBlockers(context, steps, observations));
       if (steps.stream()
           .flatMap(step -> observations.cluster().node(step.node()).stream())
@@ -146,6 +158,34 @@ final class JobPlanner {
         blockers,
         Stream.concat(measuredWarnings.stream(), warnings.stream()).distinct().toList(),
         digest());
+  }
+
+  private void planSteps(@Nullable Node requestedNode, @Nullable JobProgress previousProgress) {
+    String primary = observations.primary().orElseThrow().node().name();
+    Optional<NodeObservations> node =
+        Optional.ofNullable(requestedNode).flatMap(it -> observations.node(it.id()));
+    RestorePlanner restore = new RestorePlanner(context, observations, steps, blockers, warnings);
+    try {
+      switch (request.kind()) {
+        case RESTART -> planRestart(primary, previousProgress);
+        case REBUILD -> planRebuild(node.orElseThrow());
+        case RESTORE -> {
+          restore.planRestore(node.orElseThrow(), Objects.requireNonNull(request.restoreTo()));
+          if (!steps.isEmpty()) {
+            checkQuorum(node.orElseThrow());
+          }
+        }
+        case ACCEPT_RESTORE -> restore.planAcceptance(previousProgress != null);
+        case CONFIGURE, ROTATE_PASSWORDS ->
+            steps.add(
+                StepAction.CHANGE_NODES
+                    .on(primary)
+                    .describedAs(Objects.requireNonNull(request.change())));
+      }
+    } catch (InterruptedException shutdown) {
+      Thread.currentThread().interrupt();
+      blockers.add(SHUTDOWN_MESSAGE);
+    }
   }
 
   /** The sentences of the blockers can quote a lag, so only their presence counts. */
@@ -180,7 +220,7 @@ final class JobPlanner {
           .toList();
     } catch (InterruptedException shutdown) {
       Thread.currentThread().interrupt();
-      return List.of("The hosts were not checked, because this instance is shutting down.");
+      return List.of(SHUTDOWN_MESSAGE);
     }
   }
 
@@ -198,9 +238,9 @@ final class JobPlanner {
               .formatted(name));
     }
     if (request.rewind()
-        && (observations.primaryDataReplaced() || JobContext.awaitsRebuild(node.node()))) {
+        && (observations.primaryDataReplaced() || JobContext.isHeld(node.node()))) {
       blockers.add(
-          "The primary was upgraded or restored, so %s cannot be rewound. Rebuild it with a full copy."
+          "After an upgrade or a restore, %s cannot be rewound. Rebuild it with a full copy."
               .formatted(name));
     }
     steps.add((request.rewind() ? StepAction.REWIND : StepAction.REBUILD).on(name));
@@ -236,7 +276,7 @@ final class JobPlanner {
                   ? "They are saved on its host, and then removed from the database."
                   : "Save them first."));
     }
-    if (node.node().maintenance() && !JobContext.awaitsRebuild(node.node())) {
+    if (node.node().maintenance() && !JobContext.isHeld(node.node())) {
       warnings.add(name + " stays in maintenance afterwards.");
     }
     checkQuorum(node);
@@ -278,6 +318,10 @@ final class JobPlanner {
         previousProgress == null ? primary : previousProgress.originalPrimary();
     if (request.switchBack() && !finalPrimary.equals(originalPrimary)) {
       steps.add(StepAction.SWITCHOVER.on(originalPrimary));
+    }
+    if (request.patch()) {
+      steps.replaceAll(
+          it -> it.action() == StepAction.RESTART ? StepAction.PATCH.on(it.node()) : it);
     }
     settingBlockers(steps, primary, inspections).forEach(blockers::add);
     if (steps.isEmpty() && blockers.isEmpty()) {

@@ -74,10 +74,13 @@ final class JobRun {
     String jobLabel = "The " + stored.job().kind().label();
     try {
       while (!progress.remainingSteps().isEmpty()) {
-        if (currentStep().action() == StepAction.SWITCHOVER) {
-          new SwitchoverStep(context, this).execute();
-        } else {
-          new CommandStep(context, this).execute();
+        switch (currentStep().action()) {
+          case SWITCHOVER -> new SwitchoverStep(context, this).execute();
+          case RESTORE -> new RestoreStep(context, this).execute();
+          case ACCEPT_RESTORE -> new AcceptRestoreStep(context, this).execute();
+          case CHANGE_NODES -> new ClientStep(context, this).execute();
+          case RESTART, RESTART_PRIMARY, PATCH, REBUILD, REWIND ->
+              new CommandStep(context, this).execute();
         }
         releaseNodes();
         save(
@@ -192,6 +195,19 @@ final class JobRun {
     }
   }
 
+  /** Returns whether the condition held before the timeout. Nothing else ends this wait. */
+  boolean poll(Duration timeout, Predicate<ClusterObservations> condition)
+      throws InterruptedException {
+    long startNanos = context.time().nanoTime();
+    while (!condition.test(observe().observations())) {
+      if (hasElapsed(startNanos, timeout)) {
+        return false;
+      }
+      sleep();
+    }
+    return true;
+  }
+
   /** Waits until the selected standbys have replayed what the primary has written so far. */
   void awaitCatchUp(Duration timeout, Predicate<Node> nodeFilter) throws InterruptedException {
     long startNanos = context.time().nanoTime();
@@ -264,7 +280,8 @@ final class JobRun {
     context.inventory().cluster(stored.cluster()).ifPresent(context::releaseNodes);
   }
 
-  private void requireSamePrimary(ClusterObserved observed) {
+  /** Stops the job if the primary has failed or changed. */
+  void requireSamePrimary(ClusterObserved observed) {
     String primary =
         observed.observations().primary().map(it -> it.node().name()).orElse("no node");
     if (!primary.equals(progress.primary())) {

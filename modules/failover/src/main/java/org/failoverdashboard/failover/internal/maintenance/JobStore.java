@@ -14,6 +14,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.api.RecordMaps;
+import org.failoverdashboard.failover.api.ClientReport;
 import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobState;
 import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
@@ -113,6 +114,21 @@ public final class JobStore {
         where id = ? and state in ('RUNNING', 'FAILED')
         """,
         id);
+  }
+
+  Optional<ClientReport> clientReport(UUID id) {
+    return database
+        .list(
+            "select client_report from maintenance_job where id = ? and client_report is not null",
+            row -> parseJson(row.getString(1), ClientReport.class),
+            id)
+        .stream()
+        .findFirst();
+  }
+
+  void saveClientReport(UUID id, ClientReport report) {
+    database.update(
+        "update maintenance_job set client_report = ?::jsonb where id = ?", toJson(report), id);
   }
 
   /** Returns false unless the node's last rejoin failed. */

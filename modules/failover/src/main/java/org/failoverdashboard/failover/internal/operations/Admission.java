@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.UUID;
 import org.failoverdashboard.common.errors.PreviewOutdatedException;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
@@ -71,16 +72,23 @@ public final class Admission {
       throw new PreviewOutdatedException("Cluster " + clusterName);
     }
     if (kind == Operation.Kind.SWITCHOVER || kind == Operation.Kind.DRILL) {
-      rejectIfFound(
-          connection,
-          "A rolling restart of " + clusterName + " is running. Wait for it, or cancel it.",
-          """
-          select id from maintenance_job
-          where cluster_id = ? and ended_at is null and request ->> 'kind' = 'RESTART'
-            and id is distinct from ?::uuid
-          """,
-          cluster,
-          parent == null ? null : parent.id());
+      JobKind job =
+          Sql.first(
+              connection,
+              """
+              select request ->> 'kind' from maintenance_job
+              where cluster_id = ? and ended_at is null and request ->> 'kind' not in ('REBUILD', 'RESTORE')
+                and id is distinct from ?::uuid
+              """,
+              row -> JobKind.valueOf(row.getString(1)),
+              cluster,
+              parent == null ? null : parent.id());
+      if (job != null) {
+        throw new InventoryConflictException(
+            "",
+            "The %s of %s is running. Wait for it, or cancel it."
+                .formatted(job.label(), clusterName));
+      }
     }
     if (entry.risk() != null) {
       rejectIfFound(

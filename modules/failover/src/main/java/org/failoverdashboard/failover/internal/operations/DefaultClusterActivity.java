@@ -18,6 +18,7 @@ import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.failover.api.MaintenanceJob;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
 import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
 import org.failoverdashboard.failover.internal.servers.SlotNameStore;
@@ -58,10 +59,7 @@ public record DefaultClusterActivity(
           .formatted(Admission.BUSY_SQL, PendingOperationStore.DEADLINE_SQL);
 
   private static final String JOBS_SQL =
-      """
-      select case request ->> 'kind' when 'RESTART' then 'The rolling restart ' else 'The rebuild ' end || id
-      from maintenance_job where cluster_id = ? and ended_at is null
-      """;
+      "select request ->> 'kind', id from maintenance_job where cluster_id = ? and ended_at is null";
 
   @Inject
   public DefaultClusterActivity {}
@@ -92,7 +90,12 @@ public record DefaultClusterActivity(
       Sql.each(
           control,
           JOBS_SQL,
-          row -> operations.add(new RunningOperation(Type.JOB, row.getString(1), held)),
+          row ->
+              operations.add(
+                  new RunningOperation(
+                      Type.JOB,
+                      "The " + JobKind.valueOf(row.getString(1)).label() + " " + row.getString(2),
+                      held)),
           id);
     }
     observed.ifPresent(it -> operations.addAll(rejoins(it)));

@@ -54,6 +54,7 @@ public final class RejoinCommand {
     SAVE_DIVERGED,
     STOP_FIRST,
     BASE_BACKUP,
+    KEEP_DATA,
     CLEAN_STOP,
     PREPARED_STOP
   }
@@ -279,11 +280,12 @@ public final class RejoinCommand {
   /**
    * Replaces the node's data with a base backup.
    *
+   * @param keepData whether the previous data stays until a user deletes it
    * @param shouldContinue polled during the command; false stops it
    */
-  public Result rebuild(Request request, BooleanSupplier shouldContinue)
+  public Result rebuild(Request request, boolean keepData, BooleanSupplier shouldContinue)
       throws InterruptedException {
-    return run(request, Requirement.BASE_BACKUP, shouldContinue);
+    return run(request, keepData ? Requirement.KEEP_DATA : Requirement.BASE_BACKUP, shouldContinue);
   }
 
   /** Like {@link #rebuild}, but saves the diverged WAL and copies only if it cannot rewind. */

@@ -14,7 +14,6 @@ import java.util.UUID;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.core.api.RecordMaps;
-import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobStep;
 import org.failoverdashboard.failover.api.MaintenanceJob.StepAction;
 import org.failoverdashboard.failover.api.MaintenanceJob.StepState;
@@ -107,9 +106,7 @@ class OperationParentMigrationIT {
         """,
         JOB,
         CLUSTER,
-        json(
-            new JobRequest(
-                JobKind.RESTART, "upgrade", null, false, false, false, List.of(), false)),
+        json(JobRequest.restart("upgrade", null, false, false, false, List.of(), false)),
         json(new JobProgress("primary", "primary", List.of(step), null, false, "", null)));
   }
 

@@ -214,10 +214,10 @@ class RejoinCommandTest {
 
     assertThat(
             command("echo {mode} {primary_host} {primary_port}")
-                .rebuild(request, () -> true)
+                .rebuild(request, false, () -> true)
                 .output())
         .isEqualTo("rebuild new.example 5402 --require base-backup");
-    assertThat(command("sleep 60").rebuild(request, () -> false))
+    assertThat(command("sleep 60").rebuild(request, false, () -> false))
         .isEqualTo(new Result(false, "it was canceled"));
   }
 
@@ -259,8 +259,8 @@ class RejoinCommandTest {
           return true;
         };
 
-    assertThatThrownBy(
-            () -> command("bash " + script).rebuild(request("pg_old", true), interruptOnceStarted))
+    assertThatThrownBy(() ->
+            command("bash " + script).rebuild(request("pg_old", true), false, interruptOnceStarted))
         .isInstanceOf(InterruptedException.class);
 
     long childPid = Long.parseLong(Files.readString(pid).strip());

@@ -215,7 +215,7 @@ public record NodeObservations(
    * Returns when the current timeline began, on this instance's clock; empty for the first timeline
    * or an unknown history.
    */
-  Optional<Instant> promotedAt() {
+  public Optional<Instant> promotedAt() {
     Instant timelineStart = lineage().map(walLineage -> walLineage.history().since()).orElse(null);
     return lastAnswer == null || timelineStart == null
         ? Optional.empty()
