@@ -46,4 +46,20 @@ public record ClientSession(ApiClient api, Terminal terminal, Time time, boolean
     }
     return true;
   }
+
+  /** Repeats a request that the server refuses or does not answer, until the timeout. */
+  public void retry(Duration timeout, Runnable request) {
+    if (!await(timeout, () -> succeeds(request))) {
+      request.run();
+    }
+  }
+
+  private static boolean succeeds(Runnable request) {
+    try {
+      request.run();
+      return true;
+    } catch (ApiException _) {
+      return false;
+    }
+  }
 }

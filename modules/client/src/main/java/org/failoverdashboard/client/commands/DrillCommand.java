@@ -127,6 +127,7 @@ final class DrillCommand extends PlannedCommand {
                 List.of(),
                 "",
                 findSuccessor(firstLeg, page).isMissingNode() ? ExitStatus.PENDING : ExitStatus.OK,
+                false,
                 false);
     JsonNode next =
         findSuccessor(

@@ -13,6 +13,8 @@ import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.Table;
+import org.failoverdashboard.client.setup.HostPatcher;
+import org.failoverdashboard.client.setup.SshOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,8 +38,11 @@ abstract class JobCommand extends PlannedCommand {
   /** Whether this command line refers to the job. */
   abstract boolean matches(JsonNode job);
 
+  /** Throws if this command line cannot continue the job. */
+  void checkResume(JsonNode job) {}
+
   @Override
-  protected final ExitStatus run(ClientSession session) {
+  protected ExitStatus run(ClientSession session) {
     if (resume && cancel) {
       throw ClientException.usage("--resume and --cancel cannot be combined.");
     }
@@ -69,6 +74,7 @@ abstract class JobCommand extends PlannedCommand {
   }
 
   private ExitStatus resumeJob(ClientSession session, JsonNode job, String path) {
+    checkResume(job);
     Table steps = new Table("STATE", "STEP");
     job.path("steps").forEach(step -> steps.add(label(step, "state"), text(step, "description")));
     if (confirmation.dryRun) {
@@ -114,7 +120,50 @@ abstract class JobCommand extends PlannedCommand {
         description = "Allow restarting the primary without a switchover, which interrupts writes.")
     boolean inPlace;
 
+    @Option(
+        names = "--run",
+        paramLabel = "COMMAND",
+        description =
+            "Run this as root on each host before its restart, using your SSH access and sudo.")
+    @Nullable String command;
+
+    @Option(names = "--reboot", description = "Reboot each host, after the command.")
+    boolean reboot;
+
+    @Mixin SshOptions ssh = new SshOptions();
     @Mixin SwitchoverOverrides overrides = new SwitchoverOverrides();
+
+    private boolean patches() {
+      return command != null || reboot;
+    }
+
+    @Override
+    protected ExitStatus run(ClientSession session) {
+      if (patches() && !cancel) {
+        if (inPlace || pendingOnly || follower.noWait || (command != null && command.isBlank())) {
+          throw ClientException.usage(
+              "--run needs a command. It and --reboot cannot be combined with --in-place, --pending-only or --no-wait.");
+        }
+        ClientJobs.awaitAbandonedJob(session, cluster);
+        HostPatcher patcher =
+            SetupCommand.inspectHosts(
+                session, () -> new HostPatcher(session, ssh, cluster, command, reboot));
+        session.printMessage(patcher.describe());
+        follower.participant = patcher::executePendingStep;
+      }
+      return super.run(session);
+    }
+
+    /** The job does not store the command, so that no instance can choose what runs as root. */
+    @Override
+    void checkResume(JsonNode job) {
+      if (patches() != Progress.ofJob(job).needsClient()) {
+        throw ClientException.usage(
+            patches()
+                ? "The failed job does not patch the hosts. Cancel it, and start a new one."
+                : "The failed job patches the hosts. Give its --run and --reboot again, with --resume.");
+      }
+    }
 
     @Override
     String path() {
@@ -123,8 +172,8 @@ abstract class JobCommand extends PlannedCommand {
 
     @Override
     ObjectNode request() {
-      return overrides
-          .newRequest()
+      // Earlier servers reject the field.
+      return (patches() ? overrides.newRequest().put("patch", true) : overrides.newRequest())
           .put("target", target)
           .put("switch_back", switchBack)
           .put("pending_only", pendingOnly)

@@ -24,6 +24,7 @@ import org.failoverdashboard.core.api.FailoverStep;
  * @param events what has happened so far
  * @param status {@code PENDING} until it ends
  * @param needsUser whether it continues only after a user acts
+ * @param needsClient whether the command that started it executes some of its steps
  */
 record Progress(
     String path,
@@ -31,7 +32,8 @@ record Progress(
     List<String> events,
     String summary,
     ExitStatus status,
-    boolean needsUser) {
+    boolean needsUser,
+    boolean needsClient) {
 
   /** A switchover records these in advance, so their presence does not mean that they ran. */
   private static final Set<String> ROLLBACK_STEPS =
@@ -72,7 +74,8 @@ record Progress(
           case "REFUSED", "DENIED" -> ExitStatus.REFUSED;
           default -> ExitStatus.FAILED;
         },
-        state.equals("AWAITS_APPROVAL"));
+        state.equals("AWAITS_APPROVAL"),
+        false);
   }
 
   static Progress ofMove(JsonNode report) {
@@ -100,7 +103,8 @@ record Progress(
           case "MOVING", "HELD" -> ExitStatus.PENDING;
           default -> ExitStatus.FAILED;
         },
-        text(move, "state").equals("HELD"));
+        text(move, "state").equals("HELD"),
+        false);
   }
 
   static Progress ofJob(JsonNode job) {
@@ -129,7 +133,13 @@ record Progress(
     String detail = text(job, "detail");
     boolean repeatsStep =
         steps.valueStream().anyMatch(step -> detail.equals(text(step, "description") + "."));
-    if (status == ExitStatus.PENDING && !detail.isEmpty() && !repeatsStep) {
+    // The client that executes a step prints its activity itself.
+    boolean fromClient =
+        steps
+            .valueStream()
+            .anyMatch(step ->
+                text(step, "action").equals("PATCH") && text(step, "state").equals("RUNNING"));
+    if (status == ExitStatus.PENDING && !detail.isEmpty() && !repeatsStep && !fromClient) {
       events.add(detail);
     }
     return new Progress(
@@ -143,6 +153,7 @@ record Progress(
                 ? "\nFix the cause and run the command with --resume, or end the job with --cancel."
                 : ""),
         status,
-        false);
+        false,
+        steps.findValuesAsText("action").stream().anyMatch(it -> it.matches("PATCH|CHANGE_NODES")));
   }
 }

@@ -3,6 +3,7 @@ package org.failoverdashboard.client.commands;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.failoverdashboard.client.ApiException;
@@ -34,6 +35,9 @@ final class ProgressFollower {
   /** The timeout covers all operations of a command. */
   private @Nullable Long firstPollNanos;
 
+  /** Lets the command do its own part of an operation, after each poll. */
+  Consumer<JsonNode> participant = _ -> {};
+
   /** Follows an operation that this command has just started. */
   ExitStatus followNew(
       ClientSession session, JsonNode operation, Function<JsonNode, Progress> reader) {
@@ -45,8 +49,10 @@ final class ProgressFollower {
 
   static void announce(ClientSession session, Progress progress) {
     session.printMessage(
-        "\nAccepted. It continues if you disconnect. To reconnect: %s wait %s"
-            .formatted(Cli.name(), progress.waitArguments()));
+        progress.needsClient()
+            ? "\nAccepted. Keep this command running; without it, the job stops before the next host."
+            : "\nAccepted. It continues if you disconnect. To reconnect: %s wait %s"
+                .formatted(Cli.name(), progress.waitArguments()));
   }
 
   /**
@@ -90,10 +96,13 @@ final class ProgressFollower {
           || (timeout != null && elapsed.compareTo(timeout) >= 0)) {
         return currentResponse;
       }
+      if (connected) {
+        participant.accept(currentResponse);
+        lastResponseNanos = session.time().nanoTime();
+      }
       session.sleep(POLL_INTERVAL);
       try {
         currentResponse = session.api().get(progress.path());
-        lastResponseNanos = session.time().nanoTime();
         connected = true;
       } catch (ApiException e) {
         if (!e.isTransient()

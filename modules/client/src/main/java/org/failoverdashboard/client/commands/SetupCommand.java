@@ -19,6 +19,7 @@ import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.client.Terminal;
 import org.failoverdashboard.client.setup.InstanceLogins;
+import org.failoverdashboard.client.setup.NodePasswordRotation;
 import org.failoverdashboard.client.setup.PatroniAssessment;
 import org.failoverdashboard.client.setup.PlanStep;
 import org.failoverdashboard.client.setup.SetupOptions;
@@ -59,10 +60,18 @@ final class SetupCommand extends ClientCommand {
       description = "Write the script of each host to DIR (failover-setup), and change nothing.")
   @Nullable Path print;
 
+  @Option(
+      names = "--rotate-passwords",
+      description = "Only change the passwords of the roles that setup created, and store them.")
+  boolean rotatePasswords;
+
   @Mixin Confirmation confirmation = new Confirmation();
 
   @Override
   protected ExitStatus run(ClientSession session) {
+    if (rotatePasswords) {
+      return rotatePasswords(session);
+    }
     route.validate();
     Terminal terminal = session.terminal();
     boolean attended = terminal.interactive() && !confirmation.yes && !options.isCheck();
@@ -110,7 +119,7 @@ final class SetupCommand extends ClientCommand {
     }
     plan.resumeHostChecks().run();
     JsonNode readiness = verifyReadiness(session, plan.cluster());
-    boolean admitted = verifyInstances(session, plan);
+    boolean admitted = verifyInstances(session, plan.cluster(), plan.runningNodes());
     // A user who only declares the client address has already installed haproxy.cfg.
     if (route.address == null || !firstPart.steps().isEmpty()) {
       route.printConfiguration(session, plan.cluster());
@@ -125,6 +134,30 @@ final class SetupCommand extends ClientCommand {
       readiness = verifyReadiness(session, plan.cluster());
     }
     route.askForAddress(session, plan.cluster(), attended && !plan.steps().isEmpty());
+    session.printResult(readiness, ReadinessCommand.describeCluster(readiness));
+    return admitted && isProtected(readiness) ? ExitStatus.OK : ExitStatus.REFUSED;
+  }
+
+  private ExitStatus rotatePasswords(ClientSession session) {
+    if (print != null || options.isCheck()) {
+      throw ClientException.usage("--rotate-passwords cannot be combined with --print or --check.");
+    }
+    NodePasswordRotation rotation =
+        inspectHosts(session, () -> new NodePasswordRotation(session, options));
+    ClientJobs.awaitAbandonedJob(session, rotation.cluster());
+    ClientJobs jobs =
+        new ClientJobs(
+            session, rotation.cluster(), "ROTATE_PASSWORDS", NodePasswordRotation.REASON);
+    jobs.check(rotation.summary());
+    if (confirmation.dryRun) {
+      session.printResult(rotation.toJson(), rotation + "\n\nNothing was changed.");
+      return ExitStatus.OK;
+    }
+    session.printMessage(rotation.toString());
+    confirmation.require(session, "Apply this plan?");
+    jobs.run(rotation.summary(), rotation::apply);
+    JsonNode readiness = verifyReadiness(session, rotation.cluster());
+    boolean admitted = verifyInstances(session, rotation.cluster(), rotation.nodes());
     session.printResult(readiness, ReadinessCommand.describeCluster(readiness));
     return admitted && isProtected(readiness) ? ExitStatus.OK : ExitStatus.REFUSED;
   }
@@ -153,10 +186,12 @@ final class SetupCommand extends ClientCommand {
     }
     if (!patroni.takesOver()) {
       session.printResult(plan.toJson(), patroni.currentProtection().get());
-      return verifyInstances(session, plan) ? ExitStatus.OK : ExitStatus.REFUSED;
+      return verifyInstances(session, plan.cluster(), plan.runningNodes())
+          ? ExitStatus.OK
+          : ExitStatus.REFUSED;
     }
     JsonNode readiness = verifyReadiness(session, plan.cluster());
-    boolean admitted = verifyInstances(session, plan);
+    boolean admitted = verifyInstances(session, plan.cluster(), plan.runningNodes());
     if (admitted && isProtected(readiness) && drill == OnOff.ON) {
       jobs.drill(plan.cluster());
       readiness = verifyReadiness(session, plan.cluster());
@@ -190,10 +225,10 @@ final class SetupCommand extends ClientCommand {
   }
 
   /** Any instance may become the leader, so each must be able to log in. */
-  private static boolean verifyInstances(ClientSession session, SetupPlan plan) {
+  private static boolean verifyInstances(
+      ClientSession session, String cluster, List<String> nodes) {
     Supplier<InstanceLogins> current =
-        () ->
-            InstanceLogins.of(session.api().get("/instances"), plan.cluster(), plan.runningNodes());
+        () -> InstanceLogins.of(session.api().get("/instances"), cluster, nodes);
     if (session.await(SETTLE_TIME, () -> current.get().allPassed())) {
       return true;
     }

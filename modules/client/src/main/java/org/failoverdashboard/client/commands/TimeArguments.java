@@ -50,6 +50,25 @@ final class TimeArguments {
     }
   }
 
+  /** Also accepts a timestamp as psql and the server log print it. */
+  static Instant parseTime(String option, String text) {
+    try {
+      return OffsetDateTime.parse(
+              text.strip()
+                  .replaceFirst(" +", "T")
+                  .replaceFirst(" *(UTC|GMT)$", "Z")
+                  .replaceFirst("(T[\\d:.]+) *([+-]\\d\\d):?(\\d\\d)?$", "$1$2:$3")
+                  .replaceFirst(":$", ":00"))
+          .toInstant();
+    } catch (DateTimeParseException e) {
+      throw ClientException.usage(
+          option
+              + " must be a time with an offset, such as '2030-01-31 09:30+01' or 2030-01-31T08:30Z, not "
+              + text,
+          e);
+    }
+  }
+
   /** Parses an optional {@code --until} into the timestamp of a request. */
   static @Nullable String parseUntil(@Nullable String text, Instant now) {
     return text == null ? null : parseFutureTime("--until", text, now).toString();

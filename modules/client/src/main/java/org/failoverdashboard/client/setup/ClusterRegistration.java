@@ -179,18 +179,7 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
   }
 
   private void retry(Runnable request) {
-    if (!session.await(SETTLE_TIME, () -> succeeds(request))) {
-      request.run();
-    }
-  }
-
-  private static boolean succeeds(Runnable request) {
-    try {
-      request.run();
-      return true;
-    } catch (ApiException e) {
-      return false;
-    }
+    session.retry(SETTLE_TIME, request);
   }
 
   private String hostAccessPath(Member member) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.text.Normalizer;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -24,8 +25,21 @@ record DatabaseRole(String name, String passwordHash, boolean superuser, boolean
       Pattern.compile("SCRAM-SHA-256\\$(\\d{1,7}):([^$]+)\\$.+");
   private static final int SCRAM_ITERATIONS = 4_096;
 
-  static DatabaseRole create(String name, String password, byte[] salt) {
-    return new DatabaseRole(name, scramHash(password, salt, SCRAM_ITERATIONS), false, true);
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  static DatabaseRole create(String name, String password) {
+    return new DatabaseRole(
+        name, scramHash(password, randomBytes(), SCRAM_ITERATIONS), false, true);
+  }
+
+  static String newPassword() {
+    return HexFormat.of().formatHex(randomBytes());
+  }
+
+  private static byte[] randomBytes() {
+    byte[] bytes = new byte[16];
+    RANDOM.nextBytes(bytes);
+    return bytes;
   }
 
   String authenticationMethod() {

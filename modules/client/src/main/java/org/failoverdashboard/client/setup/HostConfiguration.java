@@ -35,7 +35,7 @@ record HostConfiguration(
             .set("PORT", member.address().port())
             .set("OWN_RULES", hbaRules(member, true))
             .set("OTHER_RULES", hbaRules(member, false))
-            .set("PASSWORD_LINES", passwordLines(member.report().connection("primary_conninfo")));
+            .set("PASSWORD_LINES", PasswordLines.of(cluster, member, accounts, Map.of()));
     if (member.equals(cluster.primary())) {
       script
           .set("DATABASE", cluster.database())
@@ -120,11 +120,7 @@ record HostConfiguration(
   private boolean canUsePasswordFile(ConnectionString upstream) {
     return upstream.value("service").isEmpty()
         && !upstream.addresses().isEmpty()
-        && accounts.replicationAccounts.stream().anyMatch(it -> streamsAs(upstream, it));
-  }
-
-  private static boolean streamsAs(ConnectionString upstream, Account account) {
-    return upstream.value("user").filter(account.role().name()::equals).isPresent();
+        && accounts.replicationAccounts.stream().anyMatch(it -> it.isUserOf(upstream));
   }
 
   private String hbaRules(Member member, boolean createdBySetup) {
@@ -161,31 +157,6 @@ record HostConfiguration(
               String.join(
                   " ", type, database, user, DashboardAddresses.toCidr(address), authMethod));
     }
-  }
-
-  /**
-   * Each line names its server, because other clusters on the host may have roles of the same name.
-   */
-  private String passwordLines(Optional<ConnectionString> upstream) {
-    List<Account> storedAccounts = new ArrayList<>(accounts.replicationAccounts);
-    storedAccounts.add(accounts.rewind);
-    if (accounts.monitoring.role().createdBySetup()) {
-      storedAccounts.add(accounts.monitoring);
-    }
-    List<String> lines = new ArrayList<>();
-    for (Account account : storedAccounts) {
-      String password = account.password();
-      if (password != null) {
-        String credentials = escape(account.role().name(), ":") + ":" + escape(password, ":");
-        peerAddresses().forEach(peer -> lines.add(peer + ":*:" + credentials));
-        // A standby may know its upstream server by another name.
-        upstream.filter(it -> streamsAs(it, account)).stream()
-            .flatMap(it -> it.addresses().stream())
-            .forEach(
-                it -> lines.add(escape(it.host(), ":") + ":" + it.port() + ":*:" + credentials));
-      }
-    }
-    return sortedLines(lines.stream());
   }
 
   private String scriptSettings(Member member) {

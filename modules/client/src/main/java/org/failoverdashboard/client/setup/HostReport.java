@@ -41,8 +41,16 @@ final class HostReport {
 
   /** Returns a missing node if the report lacks that line. */
   JsonNode json(String name) {
+    return parse(name, value(name));
+  }
+
+  Stream<JsonNode> jsonRows(String name) {
+    return values(name).stream().map(row -> parse(name, row));
+  }
+
+  private static JsonNode parse(String name, String json) {
     try {
-      return JSON.readTree(value(name));
+      return JSON.readTree(json);
     } catch (JsonProcessingException e) {
       throw ClientException.failed("Cannot read the " + name + " of a node.", e);
     }
@@ -102,11 +110,16 @@ final class HostReport {
 
   Stream<String> passwords() {
     return Stream.concat(
-        connection("primary_conninfo").flatMap(it -> it.value("password")).stream(),
-        values("password_line").stream()
-            .map(PASSWORD_LINE_PATTERN::matcher)
-            .filter(Matcher::matches)
-            .map(line -> line.group(1).replaceAll("\\\\(.)", "$1")));
+        connection("primary_conninfo").flatMap(it -> it.value("password")).stream(), passwords(""));
+  }
+
+  /** Returns the passwords of the password file's lines that start with the prefix. */
+  Stream<String> passwords(String prefix) {
+    return values("password_line").stream()
+        .filter(line -> line.startsWith(prefix))
+        .map(PASSWORD_LINE_PATTERN::matcher)
+        .filter(Matcher::matches)
+        .map(line -> line.group(1).replaceAll("\\\\(.)", "$1"));
   }
 
   /**

@@ -19,7 +19,9 @@ import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.Terminal;
+import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,15 @@ final class OperatorSsh {
   private static final int MAX_OUTPUT_BYTES = 4_000_000;
   private static final Pattern SUDO_ERROR_PATTERN =
       Pattern.compile("(?m)^(sudo(-rs)?:|env: .?sudo|Sorry, user|\\S+ is not in the sudoers)");
+
+  /** The connection failed or broke. */
+  static final class UnreachableException extends ClientException {
+    private static final long serialVersionUID = 1L;
+
+    UnreachableException(String message) {
+      super(ExitStatus.FAILED, message);
+    }
+  }
 
   private record Exit(int code, String output, String errors) {}
 
@@ -111,11 +122,18 @@ final class OperatorSsh {
         SUDO_ERROR_PATTERN.matcher(exit.errors()).find()
             ? "\nYour SSH user needs sudo there. Without a terminal, sudo must not ask for a password."
             : "";
-    throw ClientException.failed(
-        exit.code() == SSH_ERROR_EXIT_CODE
-            ? "Cannot reach %1$s over SSH: %2$s\nCheck that 'ssh %1$s' works for you, or that exactly one alias has that HostName."
-                .formatted(host, exit.errors())
-            : "The script failed on " + host + ": " + exit.errors() + advice);
+    if (exit.code() == SSH_ERROR_EXIT_CODE) {
+      throw new UnreachableException(
+          "Cannot reach %1$s over SSH: %2$s\nCheck that 'ssh %1$s' works for you, or that exactly one alias has that HostName."
+              .formatted(host, exit.errors()));
+    }
+    throw ClientException.failed("The script failed on " + host + ": " + exit.errors() + advice);
+  }
+
+  /** Runs an action of a program for the server at that address. */
+  HostReport run(HostPort address, ShellScript script, String program, String action) {
+    return new HostReport(
+        run(address.host(), script.set("PORT", address.port()).render(program), action));
   }
 
   /** Recognizes the messages of sudo and sudo-rs, but not a script that quotes them. */

@@ -75,7 +75,7 @@ public record PlanStep(String title, List<String> details, Runnable action) {
     }
   }
 
-  private static void removeHook(Thread hook) {
+  static void removeHook(Thread hook) {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException _) {

@@ -1,7 +1,5 @@
 package org.failoverdashboard.client.setup;
 
-import java.util.ArrayList;
-import java.util.List;
 import org.failoverdashboard.client.OnOff;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -30,11 +28,7 @@ public final class ReleaseOptions {
       description = "Instead of CLUSTER: a server that is no longer in the inventory.")
   @Nullable String host;
 
-  @Option(
-      names = "--ssh-option",
-      paramLabel = "NAME=VALUE",
-      description = "An option for your ssh, such as User=admin. Repeatable.")
-  List<String> sshOptions = new ArrayList<>();
+  @Mixin SshOptions ssh = new SshOptions();
 
   @Option(
       names = "--to-patroni",

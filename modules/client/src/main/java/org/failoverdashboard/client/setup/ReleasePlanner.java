@@ -51,7 +51,7 @@ public final class ReleasePlanner {
     String node = options.node;
     if (options.host != null && name == null) {
       ServerAddress server = ServerAddress.parse(options.host, ServerAddress.DEFAULT_PORT);
-      OperatorSsh ssh = new OperatorSsh(server.user(), options.sshOptions, session.terminal());
+      OperatorSsh ssh = new OperatorSsh(server.user(), options.ssh.values, session.terminal());
       HostPort address = new HostPort(ssh.resolveAlias(server.host()), server.port());
       return new ReleasePlanner(
               session, ssh, new ReleaseInspector(session.api(), ssh).inspectFormerNode(address))
@@ -69,7 +69,7 @@ public final class ReleasePlanner {
       throw ClientException.refused(
           name + " has no hosts that setup could have changed. Delete it under Inventory.");
     }
-    OperatorSsh ssh = new OperatorSsh(null, options.sshOptions, session.terminal());
+    OperatorSsh ssh = options.ssh.connect(session);
     ReleasePlanner planner =
         new ReleasePlanner(
             session, ssh, new ReleaseInspector(session.api(), ssh).inspectCluster(inventory));

@@ -1,8 +1,6 @@
 package org.failoverdashboard.client.setup;
 
-import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +31,10 @@ final class SetupAccounts {
    * @param tls its TLS connection parameters
    */
   record Account(DatabaseRole role, @Nullable String password, Map<String, String> tls) {
+    boolean isUserOf(ConnectionString connection) {
+      return connection.value("user").filter(role.name()::equals).isPresent();
+    }
+
     @Override
     public String toString() {
       return role.name();
@@ -49,7 +51,6 @@ final class SetupAccounts {
 
   private final HostReport primary;
   private final List<String> passwords;
-  private final SecureRandom random = new SecureRandom();
   private final List<String> statements = new ArrayList<>();
   private final List<String> changes = new ArrayList<>();
 
@@ -168,8 +169,8 @@ final class SetupAccounts {
         .isPresent()) {
       return existingAccount.get();
     }
-    String password = HexFormat.of().formatHex(randomBytes());
-    DatabaseRole role = DatabaseRole.create(name, password, randomBytes());
+    String password = DatabaseRole.newPassword();
+    DatabaseRole role = DatabaseRole.create(name, password);
     statements.add(createRoleSql(name, "LOGIN " + attributes));
     statements.add(
         "ALTER ROLE %1$s PASSWORD '%2$s';\nCOMMENT ON ROLE %1$s IS 'Created by failover setup';"
@@ -203,11 +204,5 @@ final class SetupAccounts {
 
   private static String quoteIdentifier(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';
-  }
-
-  private byte[] randomBytes() {
-    byte[] bytes = new byte[16];
-    random.nextBytes(bytes);
-    return bytes;
   }
 }

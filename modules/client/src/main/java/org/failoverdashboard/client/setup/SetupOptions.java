@@ -154,7 +154,8 @@ public final class SetupOptions {
   @Option(
       names = "--password-file",
       paramLabel = "FILE",
-      description = "Passwords of existing roles that the hosts do not have, one on each line.")
+      description =
+          "Passwords of existing roles that the hosts do not have, one on each line. With --rotate-passwords: new ones, as ROLE:PASSWORD.")
   @Nullable Path passwordFile;
 
   @Option(

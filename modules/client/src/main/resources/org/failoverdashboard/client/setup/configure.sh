@@ -22,14 +22,6 @@ configure_hba() {
   write_file "$file" - '' "$content" 'Admit Failover Dashboard and the other nodes'
 }
 
-configure_passwords() {
-  local file files=("$home/.pgpass")
-  [[ ${PASSFILE-} != /* || $PASSFILE == "$home/.pgpass" ]] || files+=("$PASSFILE")
-  for file in "${files[@]}"; do
-    edit_file "$file" "$owner" 600 "port $PORT" top "${PASSWORD_LINES:?}" 'Store the passwords for all nodes'
-  done
-}
-
 # Selects the users who can act as a role that gets privileges, with a measure of those privileges. A user with CREATEROLE
 # could have prepared such a role.
 other_members="SELECT u.oid::regrole || ' through ' || r.rolname AS path, concat_ws(' ', u.oid, r.oid, r.rolreplication,
@@ -219,7 +211,7 @@ main() {
     [ -z "${NEW_STANDBY-}" ] || prepare_new_standby
     configure_host_access
   fi
-  configure_passwords # before the roles, so that no generated password is ever lost
+  store_passwords # before the roles, so that no generated password is ever lost
   configure_hba
   [ -n "${LOGINS_ONLY-}" ] || configure_guard
   if [ -z "${NEW_STANDBY-}" ] && is_running; then

@@ -93,6 +93,14 @@ edit_file() {
   write_file "$1" "$2" "$3" "$content" "$7"
 }
 
+store_passwords() {
+  local file files=("$home/.pgpass")
+  [[ ${PASSFILE-} != /* || $PASSFILE == "$home/.pgpass" ]] || files+=("$PASSFILE")
+  for file in "${files[@]}"; do
+    edit_file "$file" "$owner" 600 "port $PORT" top "${PASSWORD_LINES:?}" 'Store the passwords for all nodes'
+  done
+}
+
 request_reload() {
   needs_reload=yes
   [ -n "$dry_run" ] || [ ! -d "${reload_marker%/*}" ] || touch "$reload_marker"

@@ -15,6 +15,8 @@ SELECT 'standby', application_name, host(client_addr) FROM pg_stat_replication
  ORDER BY application_name, client_addr;
 SELECT 'role', rolname, rolpassword, rolsuper, shobj_description(oid, 'pg_authid') = 'Created by failover setup' FROM pg_authid
  WHERE rolname !~ '[[:cntrl:]]' AND (rolreplication OR pg_has_role(oid, 'pg_monitor', 'member') OR rolname = :'user' OR rolname ~ '^failover_');
+SELECT 'replay_delayed', true WHERE CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused()
+  OR current_setting('recovery_min_apply_delay') <> '0' OR pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn() > 64 * 1024 * 1024 END;
 SELECT 'listen_addresses', current_setting('listen_addresses');
 SELECT 'rewindable', current_setting('wal_log_hints')::bool OR current_setting('data_checksums')::bool;
 SELECT 'hba_error', format('line %s: %s', line_number, error) FROM pg_hba_file_rules WHERE error IS NOT NULL;

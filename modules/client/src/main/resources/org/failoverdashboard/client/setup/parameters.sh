@@ -85,7 +85,7 @@ has_library() {
 }
 
 # Without such a library, the server does not start, rejects all sessions or cannot archive.
-require_libraries() {
+missing_libraries() {
   local name library libraries missing=''
   for name in {shared,session,local}_preload_libraries archive_library; do
     IFS=', ' read -ra libraries <<<"${parameters[$name]-}"
@@ -94,7 +94,13 @@ require_libraries() {
       [ -z "$library" ] || has_library "$library" || missing+=", $library ($name)"
     done
   done
-  [ -z "$missing" ] || die "The primary loads libraries that this host lacks: ${missing#, }. Install their packages, and run setup again."
+  echo "${missing#, }"
+}
+
+require_libraries() {
+  local missing
+  missing=$(missing_libraries)
+  [ -z "$missing" ] || die "The primary loads libraries that this host lacks: $missing. Install their packages, and run setup again."
 }
 
 # A failing archive_command keeps the WAL and raises an alert, so it is safer than none.

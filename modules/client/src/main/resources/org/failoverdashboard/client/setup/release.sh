@@ -7,7 +7,7 @@
 . edit.sh
 
 backup_suffix= # a copy would keep the passwords and the key
-state=$home/.rejoin-$(cksum <<<"$(readlink -m "${data:-/}")" | cut -d ' ' -f 1)
+state=$(rejoin_state)
 declare -A removed=() # also in a dry run
 
 stays() { echo "stays: $*"; }

@@ -80,6 +80,7 @@ find_other_server() {
   config=$data/postgresql.conf
 }
 
+rejoin_state() { echo "$home/.rejoin-$(cksum <<<"$(readlink -m "${data:-/}")" | cut -d ' ' -f 1)"; }
 takeover_phase() { sed -n '1s/^patroni_phase=//p' "$patroni_record" 2>/dev/null || true; }
 major_version() { as_owner "$bin/postgres" -V | sed -E 's/^[^0-9]*([0-9]+).*/\1/'; }
 # OpenSSH 10.4 and later print the names in mixed case.

@@ -12,9 +12,7 @@ class SetupAccountsTest {
   private static String role(String name, String password, boolean createdBySetup) {
     return "role\t%s\t%s\tf\t%s"
         .formatted(
-            name,
-            DatabaseRole.create(name, password, new byte[16]).passwordHash(),
-            createdBySetup ? "t" : "");
+            name, DatabaseRole.create(name, password).passwordHash(), createdBySetup ? "t" : "");
   }
 
   private static SetupAccounts accounts(List<String> passwords, String... report) {
