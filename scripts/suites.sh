@@ -3,7 +3,7 @@
 # Sourced; needs say.sh, packages.sh, node.sh, maven.sh, package.sh and REPO.
 
 SUITES="storage monitoring operations access identity pages forms alerts failover leader switchover routing clients
-  rejoin host-safety setup versions regions instances control-plane group managers migration large-fleets"
+  rejoin host-safety setup routine versions regions instances control-plane group managers migration large-fleets"
 # These build releases or need programs that the distributions lack, so --all leaves them out.
 RELEASE_SUITES="upgrade packages containers kubernetes campaign"
 
@@ -195,6 +195,11 @@ install_prerequisites() {
       need "$purpose" sudo
       need "$purpose" curl
       need "$purpose" haproxy /usr/sbin/haproxy
+      ;;
+    routine)
+      install_prerequisites setup
+      need "$purpose" pgbackrest
+      need "$purpose" jq
       ;;
     versions)
       install_prerequisites setup

@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
@@ -21,6 +22,8 @@ import org.failoverdashboard.fixtures.deployment.Commands;
 final class DebianHosts implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  private static final Pattern ARGUMENT_PATTERN = Pattern.compile("'[^']*'|[^ ]+");
 
   private final Path directory;
   private final Path repository;
@@ -164,7 +167,13 @@ final class DebianHosts implements AutoCloseable {
 
   /** Prepares a command of the manual, which starts with {@code ./failover}. */
   private ProcessBuilder launcher(String command) {
-    List<String> arguments = new ArrayList<>(List.of(command.split(" +")));
+    List<String> arguments =
+        new ArrayList<>(
+            ARGUMENT_PATTERN
+                .matcher(command)
+                .results()
+                .map(it -> it.group().replaceAll("^'(.*)'$", "$1"))
+                .toList());
     assertThat(arguments.removeFirst()).isEqualTo("./failover");
     ProcessBuilder builder =
         new ProcessBuilder(new ArrayList<>(namespacePrefix())).redirectErrorStream(true);
