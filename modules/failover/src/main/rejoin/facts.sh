@@ -171,8 +171,10 @@ examine_history() {
   diverged=$fork
   if [ "$required" = keep-data ]; then
     set_conflict "$primary was restored to a point in time"
-  elif is_restored; then
+  elif is_restored && [ -e "$DATA/standby.signal" ]; then
     fact[history]=behind # its data comes from the archive
+  elif is_restored; then # a user may have made it writable
+    set_conflict "$DATA was restored to a point in time, and promoted"
   elif is data rewinding && [ "$fork" != "$(cat "$state/.rewind")" ]; then
     fact[history]=conflict
   elif is_unstarted_copy && is data restoring; then

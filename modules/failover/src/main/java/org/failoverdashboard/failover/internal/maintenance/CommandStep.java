@@ -266,11 +266,8 @@ final class CommandStep {
     if (!action.rebuilds() || context.hostScript().access(node).isEmpty()) {
       return false;
     }
-    String status = "busy";
-    while (!run.poll(STATUS_INTERVAL, observations -> hasRestarted(run.stepNode(observations)))) {
-      if (!status.equals("busy")) {
-        return status.equals("idle");
-      }
+    String status;
+    do {
       run.stopIfCanceling();
       run.requireSamePrimary(run.observe());
       run.reportProgress("a previous leader instance started the command.", null);
@@ -280,8 +277,17 @@ final class CommandStep {
               .run(node, List.of("status"), START_TIMEOUT, () -> true, _ -> {})
               .output()
               .replaceFirst("(?s).*\n", "");
-    }
-    return false;
+      run.poll(STATUS_INTERVAL, _ -> false); // Also lets the probes see the command's result.
+    } while (status.equals("busy"));
+    return status.equals("idle") && lacksNewData(run.observe().observations());
+  }
+
+  /** A new copy can take long to start. An interrupted script starts the previous data again. */
+  private boolean lacksNewData(ClusterObservations observations) {
+    NodeObservations node = run.stepNode(observations);
+    return node.failure()
+        .map(it -> it.kind().meaning() != FailureKind.Meaning.ALIVE)
+        .orElseGet(() -> !hasRestarted(node) || observations.fork(node).isPresent());
   }
 
   private void awaitEarlierCommand() throws InterruptedException {
