@@ -66,6 +66,13 @@ record AcceptRestoreStep(JobContext context, JobRun run) {
   }
 
   private void promote(Node restored) throws InterruptedException {
+    // A new leader instance can get here before its first probe.
+    run.await(
+        PROBE_TIMEOUT,
+        observations ->
+            observations.primary().flatMap(NodeObservations::lastKnown).isPresent()
+                ? Optional.empty()
+                : Optional.of("The primary has not responded yet."));
     int timeline =
         run.observe()
             .observations()
