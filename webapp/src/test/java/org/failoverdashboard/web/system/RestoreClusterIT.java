@@ -35,6 +35,8 @@ final class RestoreClusterIT {
         .contains("its last commit is from", "--accept");
     assertThat(cluster.hosts().psql(standby, ROWS_SQL)).isEqualTo("200|200\n");
     assertThat(cluster.stopWriter().errors()).isZero();
+    assertThat(cluster.hosts().runCli("./failover readiness billing", "").text())
+        .doesNotContain(" on " + RoutineCluster.name(standby) + " (blocks", "login-untested");
     assertThat(cluster.run(0, RESTORE + "--accept")).contains("the previous data is in");
 
     cluster.awaitReady();

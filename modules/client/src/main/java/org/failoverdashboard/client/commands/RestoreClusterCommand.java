@@ -13,6 +13,7 @@ import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.JsonTrees;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,9 +26,6 @@ import picocli.CommandLine.Option;
     })
 final class RestoreClusterCommand extends JobCommand {
   private static final Duration CANCEL_TIMEOUT = Duration.ofMinutes(1);
-
-  /** Who keeps a restored node in maintenance. */
-  private static final String RESTORE_ACTOR = "restore-cluster";
 
   @Option(names = "--on", paramLabel = "NODE", description = "The standby to restore.")
   @Nullable String node;
@@ -132,7 +130,8 @@ final class RestoreClusterCommand extends JobCommand {
             .path("hands_off")
             .valueStream()
             .filter(it ->
-                text(it, "cluster").equals(cluster) && text(it, "by/name").equals(RESTORE_ACTOR))
+                text(it, "cluster").equals(cluster)
+                    && text(it, "by/name").equals(Suspension.RESTORE_ACTOR.name()))
             .map(it -> text(it, "node"))
             .findFirst();
     String primary =

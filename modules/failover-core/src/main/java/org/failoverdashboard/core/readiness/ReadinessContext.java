@@ -104,8 +104,13 @@ record ReadinessContext(
     return Stream.ofNullable(ownership.patroni()).filter(it -> it.manager() == manager);
   }
 
+  /**
+   * Omits a restore that awaits its acceptance, because the remedies for a standby would ruin it.
+   */
   List<ServerInspection> servers() {
-    return ownership.servers();
+    return ownership.servers().stream()
+        .filter(it -> isPrimary(it) || !cluster().holdsRestore(it.node().id()))
+        .toList();
   }
 
   Stream<ServerInspection> respondingServers() {

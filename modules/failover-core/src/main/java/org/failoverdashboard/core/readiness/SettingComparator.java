@@ -22,6 +22,7 @@ public final class SettingComparator {
     List<ServerInspection> standbys =
         readable.stream()
             .filter(it -> it.inRecovery() && !it.node().id().equals(cluster.primary()))
+            .filter(it -> !cluster.holdsRestore(it.node().id()))
             .sorted(Comparator.comparing(it -> it.node().name()))
             .toList();
     return readable.stream()

@@ -78,7 +78,7 @@ record AcceptRestoreStep(JobContext context, JobRun run) {
             .observations()
             .primary()
             .flatMap(NodeObservations::lastKnown)
-            .orElseThrow(() -> new StepException("The primary has not responded yet."))
+            .orElseThrow()
             .timeline();
     CommandRunner.Result result =
         new RestoreScript(context, restored).promote(timeline, this::isPrimaryAlive);

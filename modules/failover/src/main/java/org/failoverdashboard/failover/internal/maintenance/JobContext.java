@@ -31,6 +31,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 
 /** The dependencies of maintenance jobs. */
 @SingletonBean
@@ -57,8 +58,6 @@ public record JobContext(
     Time time) {
   @Inject
   public JobContext {}
-
-  static final Actor RESTORE_ACTOR = Actor.rule("restore-cluster");
 
   ClusterObserved observe(ClusterId cluster) {
     return monitoring
@@ -98,7 +97,7 @@ public record JobContext(
   }
 
   static boolean holdsRestore(Node node) {
-    return MaintenanceJob.isHeldBy(node, RESTORE_ACTOR);
+    return MaintenanceJob.isHeldBy(node, Suspension.RESTORE_ACTOR);
   }
 
   /** Whether its maintenance outlasts the job that started it, and ends with a rebuild. */

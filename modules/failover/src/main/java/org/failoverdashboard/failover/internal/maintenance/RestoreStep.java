@@ -13,6 +13,7 @@ import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.failover.internal.maintenance.JobRun.StepException;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 
 /**
  * Restores a standby to a point in time, while the primary keeps serving.
@@ -44,7 +45,7 @@ final class RestoreStep {
     StepMaintenance maintenance = new StepMaintenance(context, run);
     maintenance.awaitReady();
     try {
-      maintenance.start(JobContext.RESTORE_ACTOR);
+      maintenance.start(Suspension.RESTORE_ACTOR);
       restore(Objects.requireNonNull(run.storedJob().request().restoreTo()));
     } catch (StepException failure) {
       releaseIfUnchanged();

@@ -172,6 +172,14 @@ public record Cluster(
     return nodes.stream().filter(node -> node.name().equals(nodeName)).findFirst();
   }
 
+  /** Whether the node holds a point-in-time restore that is not accepted yet. */
+  public boolean holdsRestore(NodeId id) {
+    return node(id)
+        .map(Node::maintainedBy)
+        .filter(it -> it.by().equals(Suspension.RESTORE_ACTOR))
+        .isPresent();
+  }
+
   /** Returns the revision of the recorded quorum; 0 if there is none. */
   public long quorumRevision() {
     return quorum == null ? 0 : quorum.revision();

@@ -19,6 +19,9 @@ public record Suspension(Actor by, Instant since, String reason, @Nullable Insta
   private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("d MMM HH:mm 'UTC'", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
+  /** The actor that keeps a node in maintenance while it holds a point-in-time restore. */
+  public static final Actor RESTORE_ACTOR = Actor.rule("restore-cluster");
+
   /** Creates a suspension without an expiry. */
   public Suspension(Actor actor, Instant since, String reason) {
     this(actor, since, reason, null);
