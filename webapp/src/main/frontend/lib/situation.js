@@ -5,7 +5,7 @@ import { firstDeed } from "./deeds.js";
 import { bytes, plural } from "./format.js";
 import { isOpen } from "./incidents.js";
 import { lagAmount, lagLook, lagNeedsAttention, lagStatement, walRemovalIsUrgent, walRemovalOf } from "./lag.js";
-import { maintained } from "./nodes.js";
+import { heldNodeAdvice, maintained } from "./nodes.js";
 import { clusterTone, diagnosisLook, NETWORK_DEGRADED, nodeLook } from "./words.js";
 
 export const SHOW_CHECKS = { tab: "readiness", word: "Show the checks" };
@@ -47,9 +47,10 @@ export function needingAttention(clusters, incidents) {
  * Returns a cluster's problems, most urgent first. The first one's advice and action are the recommendation.
  * @param item the readiness response, or null while it loads
  * @param jobs the latest maintenance job of each kind
+ * @param suspended the paused clusters and the nodes in maintenance
  * @returns [{ key, look, cause, forecast, advice, statement, node, action }]; look and cause are absent if the verdict already states them
  */
-export function problemsOf(cluster, item, incidents, jobs = []) {
+export function problemsOf(cluster, item, incidents, jobs = [], suspended = []) {
   const [urgent, important] = [true, false].map((isUrgent) => item?.findings.filter(({ attention }) => attention?.urgent === isUrgent) ?? []);
   const currentOutage = outage(cluster, item);
   const explained = new Set([...urgent.map(({ node }) => node), currentOutage && cluster.primary]);
@@ -62,7 +63,7 @@ export function problemsOf(cluster, item, incidents, jobs = []) {
     cluster.degradation && fromDegradation(cluster),
     ...jobs.filter(({ state, ended_at: ended }) => !ended || state === "FAILED").map(fromJob),
     cluster.paused && { key: "paused", advice: "Resume automatic actions when your work is done.", action: firstDeed(cluster) },
-    ...unhealthy.filter((node) => !explained.has(node.name) && !lagging.includes(node)).map(fromNode).map((problem) => withWalRemoval(problem, item)),
+    ...unhealthy.filter((node) => !explained.has(node.name) && !lagging.includes(node)).map((node) => fromNode(node, suspended.find((each) => each.cluster === cluster.name && each.node === node.name))).map((problem) => withWalRemoval(problem, item)),
     ...lagging.filter(lagNeedsAttention).map(fromLag).map((problem) => withWalRemoval(problem, item)),
     item?.verdict.state === "NOT_READY" && notReady(item, unhealthy),
     losses.length > 0 && dataLoss(losses),
@@ -123,9 +124,11 @@ function fromJob({ id, kind, state, detail, steps }) {
   return { ...problem, look: { word: `${JOB_KINDS[kind]}, step ${step} of ${steps.length}`, icon: "starting", tone: "primary" }, advice: "Wait for the job to finish." };
 }
 
-function fromNode(node) {
+function fromNode(node, suspension) {
   const { name, state, detail } = node;
   const problem = { key: `node ${name}`, node: name, look: nodeLook(state), cause: detail ? `${name}: ${detail}` : name };
+  const heldAdvice = suspension && heldNodeAdvice(suspension);
+  if (heldAdvice) return { ...problem, advice: heldAdvice };
   if (maintained(node)) return { ...problem, advice: "End the maintenance when your work is done.", action: { does: "maintenance", node: name, word: "End maintenance …" } };
   const advice = { DOWN: `Check the host of ${name}, and start PostgreSQL.`, FENCED: `${name} must rejoin as a standby.` }[state] ?? `Check the server log of ${name}.`;
   return { ...problem, advice, action: SHOW_REPLICATION };

@@ -60,7 +60,7 @@ const TABS = {
       appointments.draw(state, now);
       jobs.draw(cluster, state.events, now);
       const { item, error, ageMs } = assessment.current(cluster, isFrozen());
-      show(place("verdict"), !item && placeholder(error), verdict(name, item, ageMs, problemsOf(cluster, item, state.incidents, jobs.latest)));
+      show(place("verdict"), !item && placeholder(error), verdict(name, item, ageMs, problemsOf(cluster, item, state.incidents, jobs.latest, state.hands_off)));
       const incident = state.incidents.find((each) => each.cluster === name && isOpen(each));
       show(place("open-incident"), incident && incidentLine(incident, now));
     };

@@ -96,7 +96,7 @@ function firstProblem(incident, state) {
   const cluster = !running(incident) && incident.awaiting_protection && state.clusters.find(({ name }) => name === incident.cluster);
   if (!cluster) return null;
   assessment ??= new Assessment(() => ask(`/clusters/${encodeURIComponent(cluster.name)}/readiness`), soon);
-  return problemsOf(cluster, assessment.current(cluster, isFrozen()).item, []).find(({ advice }) => advice) ?? null;
+  return problemsOf(cluster, assessment.current(cluster, isFrozen()).item, [], [], state.hands_off).find(({ advice }) => advice) ?? null;
 }
 
 function summary(incident, events, reports, problem, now) {

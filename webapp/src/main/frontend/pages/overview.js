@@ -72,7 +72,7 @@ function draw(state, now) {
   const everywhere = regionsOf(state, group);
   const seen = matching(everywhere, clustersOf(state), filter.value);
   show(place("headline"), headline(seen.clusters, Boolean(asOf())));
-  if (network) show(place("attention"), attention.render(seen.clusters, state.incidents, installationProblems(state, group, { links: network.items, unlocated: network.unlocated }), isFrozen()));
+  if (network) show(place("attention"), attention.render(seen.clusters, state.incidents, installationProblems(state, group, { links: network.items, unlocated: network.unlocated }), isFrozen(), state.hands_off));
   appointments?.draw(state, now);
   show(place("clusters-count"), count(seen.clusters.length, state.clusters.length, "cluster"));
   table(seen.clusters, state);

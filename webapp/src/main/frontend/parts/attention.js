@@ -23,7 +23,7 @@ export class Attention {
   }
 
   /** @param others the result of installationProblems */
-  render(clusters, incidents, others, frozen) {
+  render(clusters, incidents, others, frozen, suspended = []) {
     const withBanner = new Set(incidents.filter(running).map(({ cluster }) => cluster));
     // A degradation's banner covers its clusters, which are listed only for other problems.
     const covered = incidents.some((incident) => running(incident) && incident.degradation);
@@ -34,14 +34,14 @@ export class Attention {
     if (all.length + others.length === 0) return null;
     return [
       h("h2", null, "Needs attention"),
-      h("ul", null, listed.map((cluster) => row(cluster, this.#assessments.get(cluster.name).current(cluster, frozen).item, incidents)), others.map(otherRow)),
+      h("ul", null, listed.map((cluster) => row(cluster, this.#assessments.get(cluster.name).current(cluster, frozen).item, incidents, suspended)), others.map(otherRow)),
       all.length > listed.length && h("p", { class: "rest" }, h("a", { href: path("/readiness") }, `and ${plural(all.length - listed.length, "more cluster")}`)),
     ];
   }
 }
 
-function row(cluster, item, incidents) {
-  const [first, ...others] = problemsOf(cluster, item, incidents);
+function row(cluster, item, incidents, suspended) {
+  const [first, ...others] = problemsOf(cluster, item, incidents, [], suspended);
   const isLag = ({ key }) => key.startsWith("lag ");
   const headings = [first, others.find(({ key }) => key === "data-loss"), first && !isLag(first) && others.find(isLag)].filter((problem) => problem?.look);
   const failed = clusterTone(cluster) === "failed" || headings.some(({ look }) => look.tone === "failed");

@@ -5,6 +5,7 @@ import { h } from "../lib/dom.js";
 import { plural, time } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { ask, clusterPath, regionPath } from "../lib/links.js";
+import { heldNodeAdvice } from "../lib/nodes.js";
 import { mayAct, seesAll } from "../lib/rights.js";
 import { nodeLook, PAUSED } from "../lib/words.js";
 import { incompleteFailbacks } from "./failbacks.js";
@@ -56,13 +57,14 @@ const told = (all, look, word, now) => [
 
 function notice(off, look, now) {
   const { cluster, node, since } = off;
-  const byJob = off.by?.kind === "rule" && off.by.name === "maintenance-job";
+  const advice = heldNodeAdvice(off);
+  const byJob = Boolean(advice) || (off.by?.kind === "rule" && off.by.name === "maintenance-job");
   const [does, word] = node ? [`maintenance&node=${encodeURIComponent(node)}`, "End maintenance …"] : ["pause", "Resume …"];
   return h(
     "p",
     { class: "notice", "data-key": `${cluster} ${node ?? ""}`, [node ? "data-maintained" : "data-paused"]: node ?? cluster },
     badge(look),
-    h("span", null, h("a", { href: clusterPath(cluster) }, node ?? cluster), node ? ` of ${cluster}: in maintenance` : " has automatic failover paused", since && [" since ", time(since, now)], ", ", ...(byJob ? [`for a job: ${off.reason}`] : end(off, now))),
+    h("span", null, h("a", { href: clusterPath(cluster) }, node ?? cluster), node ? ` of ${cluster}: in maintenance` : " has automatic failover paused", since && [" since ", time(since, now)], ", ", ...(byJob ? [`for a job: ${off.reason}`, advice && `. ${advice}`] : end(off, now))),
     !byJob && mayAct(cluster) && h("a", { class: "button", href: `${clusterPath(cluster)}?do=${does}` }, word),
   );
 }

@@ -144,6 +144,10 @@ test("notices list nodes in maintenance and evacuated regions", async () => {
   assert.ok(told.with("href").some(({ attributes }) => attributes.href === "/clusters/orders?do=maintenance&node=orders-us"));
   assert.deepEqual(told.with("data-closed").map(({ text }) => /Promotions are blocked in eu since 19 Dec .*, until failback. Set by bob: new racks/.test(text)), [true]);
   assert.ok(told.with("href").some(({ attributes }) => attributes.href === "/regions/eu"));
+
+  const restored = drawn(switchedOff({ hands_off: [{ ...off, by: { kind: "rule", name: "restore-cluster" } }] }, NOW)).text;
+  assert.match(restored, /a disk\. Inspect orders-eu, then run failover restore-cluster orders/);
+  assert.doesNotMatch(restored, /End maintenance/);
   document.documentElement.dataset.grants = "operator:orders";
   assert.equal(heardOfRegions({ type: "snapshot" }, () => {}), undefined);
 });

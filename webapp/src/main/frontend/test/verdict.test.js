@@ -13,9 +13,9 @@ const HEALTHY = cluster("HEALTHY");
 const LOSS = { id: "1", cluster: "shop", loss_unreviewed: true, old_primary: "b", new_primary: "a", rpo_bytes: 2_048 };
 const JOB = { id: "2", kind: "RESTART", state: "RUNNING", detail: "Restarting b", steps: [{ state: "COMPLETED" }, {}, {}] };
 
-function render(subject, state, { ageMs = 0, findings = [], incidents = [], jobs = [], removal = [] } = {}) {
+function render(subject, state, { ageMs = 0, findings = [], incidents = [], jobs = [], removal = [], suspended = [] } = {}) {
   const item = { verdict: { state, reason: "the primary was shut down", acts_in_ms: 30_000 }, findings, wal_removal: removal };
-  return drawn(verdict("shop", item, ageMs, problemsOf(subject, item, incidents, jobs)));
+  return drawn(verdict("shop", item, ageMs, problemsOf(subject, item, incidents, jobs, suspended)));
 }
 const links = (...args) => render(...args).with("href").map(({ text }) => text);
 
@@ -38,6 +38,16 @@ test("a failed rejoin comes before the job that waits for it", () => {
   const findings = [{ attention: { heading: "Rejoin failed", urgent: true }, fix: "REJOIN", node: "b", consequence: "b could not rejoin: no password." }];
   assert.match(render(HEALTHY, "NOT_READY", { findings, jobs: [JOB] }).text, /no password.*Retry now.*step 2 of 3 Restarting b/);
   assert.deepEqual(links(HEALTHY, "READY", { jobs: [{ ...JOB, state: "FAILED" }] }), ["Resume job …"]);
+});
+
+test("ending the maintenance is not recommended for a node whose data differs from the primary's", () => {
+  const subject = { ...HEALTHY, nodes: [...HEALTHY.nodes, { name: "b", state: "MAINTENANCE" }] };
+  const heldBy = (kind, name) => ({ suspended: [{ cluster: "shop", node: "b", by: { kind, name } }] });
+
+  assert.match(render(subject, "READY", heldBy("rule", "restore-cluster")).text, /restore-cluster shop with --accept or --cancel/);
+  assert.deepEqual(links(subject, "READY", heldBy("rule", "restore-cluster")), []);
+  assert.deepEqual(links(subject, "READY", heldBy("rule", "awaiting-rebuild")), []);
+  assert.deepEqual(links(subject, "READY", heldBy("user", "restore-cluster")), ["End maintenance …"]);
 });
 
 test("unreviewed data loss is the headline of a ready cluster, and follows an outage", () => {
