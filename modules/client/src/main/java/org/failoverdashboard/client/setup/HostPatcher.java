@@ -110,7 +110,7 @@ public final class HostPatcher {
       runCommand(member, command, reporter);
     }
     if (reboot) {
-      reboot(member, before.value("boot_id"), reporter);
+      reboot(member, before, reporter);
       awaitProtectedGroup(member, reporter);
     }
     reporter.print("Before: " + before.value("versions"));
@@ -152,8 +152,8 @@ public final class HostPatcher {
     }
   }
 
-  private void reboot(Member member, String bootId, StepReporter reporter) {
-    reporter.beginReboot("Reboot " + member.name());
+  private void reboot(Member member, HostReport before, StepReporter reporter) {
+    reporter.beginReboot("Reboot " + member.name(), !before.values("instance").isEmpty());
     try {
       run(member.address(), new ShellScript(), "reboot");
     } catch (OperatorSsh.UnreachableException _) {
@@ -165,7 +165,7 @@ public final class HostPatcher {
         "inspect",
         BOOT_TIMEOUT,
         report ->
-            !report.value("boot_id").equals(bootId)
+            !report.value("boot_id").equals(before.value("boot_id"))
                 && List.of("running", "degraded").contains(report.value("systemd")));
   }
 

@@ -11,6 +11,7 @@ inspect() {
   facts boot_id </proc/sys/kernel/random/boot_id
   { hostname -I 2>/dev/null || true; } | tr ' ' '\n' | facts address
   echo "PostgreSQL $(as_owner "$bin/postgres" -V | cut -d ' ' -f 3), kernel $(uname -r)" | facts versions
+  ! pgrep -f 'ws-server[.]jar' >/dev/null || facts instance <<<t # Open Liberty
   [ ! -d /run/systemd/system ] || { systemctl is-system-running || true; } | facts systemd
 }
 
