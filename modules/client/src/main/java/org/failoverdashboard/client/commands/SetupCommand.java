@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ApiException;
@@ -31,7 +32,10 @@ import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 @Command(
     name = "setup",
@@ -42,6 +46,11 @@ import picocli.CommandLine.Option;
 final class SetupCommand extends ClientCommand {
   private static final Duration SETTLE_TIME = Duration.ofSeconds(20);
 
+  private static final Pattern ROTATION_OPTIONS =
+      Pattern.compile(
+          "--(rotate-passwords|password-file|ssh-option|addresses|dry-run|yes|output|url|key-file|ca-file|data)");
+
+  @Spec CommandSpec spec = CommandSpec.create();
   @Mixin SetupOptions options = new SetupOptions();
 
   @Mixin ClientRouteSetup route = new ClientRouteSetup();
@@ -139,8 +148,13 @@ final class SetupCommand extends ClientCommand {
   }
 
   private ExitStatus rotatePasswords(ClientSession session) {
-    if (print != null || options.isCheck()) {
-      throw ClientException.usage("--rotate-passwords cannot be combined with --print or --check.");
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+      if (!ROTATION_OPTIONS.matcher(option.longestName()).matches()) {
+        throw ClientException.usage(
+            "--rotate-passwords cannot be combined with "
+                + option.longestName()
+                + ". Run setup separately for that.");
+      }
     }
     NodePasswordRotation rotation =
         inspectHosts(session, () -> new NodePasswordRotation(session, options));
