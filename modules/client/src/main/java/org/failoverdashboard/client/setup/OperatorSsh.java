@@ -127,7 +127,9 @@ final class OperatorSsh {
           "Cannot reach %1$s over SSH: %2$s\nCheck that 'ssh %1$s' works for you, or that exactly one alias has that HostName."
               .formatted(host, exit.errors()));
     }
-    throw ClientException.failed("The script failed on " + host + ": " + exit.errors() + advice);
+    String cause =
+        exit.errors().isEmpty() ? "ssh ended with exit code " + exit.code() + "." : exit.errors();
+    throw ClientException.failed("The script failed on " + host + ": " + cause + advice);
   }
 
   /** Runs an action of a program for the server at that address. */
