@@ -132,6 +132,18 @@ final class ConfigCommandIT {
   }
 
   @Test
+  void signalLeavesAllNodesEqualAndNamesTheResult() throws IOException {
+    String output =
+        cluster.signalAt(
+            CONFIG + "--set random_page_cost=2",
+            "==> Change " + RoutineCluster.name(cluster.standbys().getFirst()));
+
+    boolean reverted = output.contains("reverted on every node");
+    assertThat(output).contains(reverted ? "Revert the change" : "Every node has the change");
+    assertThat(cluster.queryAll("SHOW random_page_cost;")).containsOnly(reverted ? "4" : "2");
+  }
+
+  @Test
   void failoverDuringAChangeLosesNoRow() throws IOException {
     String change = CONFIG + "--set maintenance_work_mem=80MB";
     int primary = cluster.primary();

@@ -61,6 +61,18 @@ final class NodePasswordRotationIT {
   }
 
   @Test
+  void finishesByItselfAfterASignal() throws IOException {
+    List<String> hashes = hashes();
+
+    String output = cluster.signalAt(rotateAll("after-signal"), "==> Update the inventory");
+
+    assertThat(output).contains("Every node has the change");
+    assertThat(hashes()).doesNotContainAnyElementsOf(hashes);
+    cluster.awaitReady();
+    assertThat(cluster.run(0, "setup 10.77.0.1 --check")).contains("Nothing to change.");
+  }
+
+  @Test
   void primaryThatCrashesAfterTheChangeIsReplaced() throws IOException {
     String rotate = rotateAll("after-crash");
     int primary = cluster.primary();

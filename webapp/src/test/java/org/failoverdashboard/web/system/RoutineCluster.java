@@ -129,6 +129,15 @@ final class RoutineCluster implements BeforeEachCallback {
         process -> process.descendants().toList().forEach(ProcessHandle::destroyForcibly));
   }
 
+  /** Signals the command and its ssh at that step, as Ctrl-C or a closed terminal does. */
+  String signalAt(String arguments, String step) throws IOException {
+    return run(
+            arguments,
+            step,
+            process -> process.descendants().toList().forEach(ProcessHandle::destroy))
+        .text();
+  }
+
   void crash(int host) throws IOException {
     hosts.asRoot(host, "pkill -KILL -u postgres");
   }

@@ -73,11 +73,15 @@ public final class StepReporter {
     update("RUNNING", activity + ".");
   }
 
-  /** Returns only if the job still allows the reboot. */
-  void beginReboot(String activity) {
-    session.printMessage("==> " + activity);
-    update("REBOOTING", activity + ".");
+  /**
+   * Returns only if the job still allows the reboot.
+   *
+   * @param hostRunsInstance whether the reboot may interrupt the reports
+   */
+  void beginReboot(String activity, boolean hostRunsInstance) {
+    update(hostRunsInstance ? "REBOOTING" : "RUNNING", activity + ".");
     send();
+    session.printMessage("==> " + activity);
   }
 
   /** Shows a line here, and keeps it in the job. */
@@ -151,6 +155,14 @@ public final class StepReporter {
       update("FAILED", "The command line client was interrupted. Run the command again.");
       trySend();
     }
+    // The process exits before the command can print its result.
+    session.terminal().printError(describeInterruption());
+  }
+
+  private synchronized String describeInterruption() {
+    return state.equals("SUCCEEDED")
+        ? "Every node has the change. Any later step, such as a restart, did not run."
+        : detail;
   }
 
   private boolean awaitFinish(Duration timeout) {
