@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests a rebuild and a rolling restart from the cluster page. */
+/** Tests the maintenance jobs on the cluster page. */
 @Tag("forms")
 final class MaintenanceJobsPageIT extends BrowserTestBase {
   private LabNode primary;
@@ -82,6 +82,41 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
     assertThat(row).not().containsText("Pending restart");
     assertThat(SqlClient.on(standby).text("show max_files_per_process")).isEqualTo("999");
     dashboardBrowser.checkPageAtAllWidths("maintenance-jobs");
+    assertThat(dashboardBrowser.errors()).isEmpty();
+  }
+
+  @Test
+  void jobOfTheCommandLineShowsItsReportsAndCannotBeResumed() {
+    String jobs = "/api/v1/clusters/catalog/jobs";
+    client.send(
+        "POST",
+        jobs,
+        "{\"kind\": \"CONFIGURE\", \"change\": \"Set work_mem = 64MB\", \"reason\": \"reports\"}");
+    String jobPath = jobs + "/" + client.get(jobs).at("/items/0/id").asText();
+    system.awaitCondition(
+        "the step starts", () -> client.get(jobPath).at("/steps/0/started_at").isTextual());
+    String report =
+        """
+        {"step_started_at": "%s", "sequence": %d, "state": "%s", "detail": "%s"}
+        """;
+    String startedAt = client.get(jobPath).at("/steps/0/started_at").asText();
+    dashboardBrowser.signIn("/clusters/catalog").awaitLive();
+    Locator job = page.locator("[data-job=CONFIGURE]");
+
+    client.send(
+        "POST",
+        jobPath + "/report",
+        report.formatted(startedAt, 1, "RUNNING", "Change <b>one</b>."));
+    assertThat(job).containsText("Set work_mem = 64MB: Change <b>one</b>.");
+    client.send(
+        "POST", jobPath + "/report", report.formatted(startedAt, 2, "FAILED", "The host is gone."));
+    assertThat(job).containsText("The host is gone.");
+
+    assertThat(page.getByText("Resume job")).hasCount(0);
+    assertThat(client.send("POST", jobPath + "/resume", "{\"reason\": \"a test\"}").status())
+        .isEqualTo(409);
+    dashboardBrowser.checkPageAtAllWidths("client-job");
+    postAction("catalog", jobPath.substring(jobPath.indexOf("jobs/")) + "/cancel");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
