@@ -52,6 +52,7 @@ import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -222,7 +223,7 @@ public class AlertMonitor {
         .flatMap(it -> it.observations().primary())
         .filter(it ->
             MaintenanceJob.holds(it.node())
-                || MaintenanceJob.isHeldBy(it.node(), MaintenanceJob.AWAITING_REBUILD_ACTOR))
+                || it.node().isHeldBy(Suspension.AWAITING_REBUILD_ACTOR))
         .isPresent();
   }
 }

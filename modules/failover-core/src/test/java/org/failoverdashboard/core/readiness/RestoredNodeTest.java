@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
 import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +30,22 @@ class RestoredNodeTest {
 
     assertThat(SettingComparator.compare(servers.cluster.cluster(), servers.ownership().servers()))
         .hasValueSatisfying(it -> assertThat(it.compared()).containsExactly("gamma"));
+  }
+
+  /** The last probe of the former primary can be older than its fence. */
+  @Test
+  void formerPrimaryDoesNotSucceedTheAcceptedRestore() {
+    TestCluster accepted =
+        TestCluster.healthy()
+            .readOnly("beta", 500, 2)
+            .withPrimary("beta")
+            .maintenance(
+                "alpha", new Suspension(Suspension.AWAITING_REBUILD_ACTOR, Instant.EPOCH, "test"));
+
+    assertThat(
+            SuccessorDetector.of(
+                accepted.observations(), Diagnosis.Kind.NO_PRIMARY, TestCluster.NOW))
+        .isEmpty();
   }
 
   @Test

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +28,6 @@ public record MaintenanceJob(
     List<JobStep> steps) {
   /** The actor that puts nodes in maintenance for a job. */
   public static final Actor ACTOR = Actor.rule("maintenance-job");
-
-  /** The actor that keeps a node in maintenance while its data differs from the primary's. */
-  public static final Actor AWAITING_REBUILD_ACTOR = Actor.rule("awaiting-rebuild");
 
   public enum JobKind {
     RESTART,
@@ -160,11 +156,6 @@ public record MaintenanceJob(
 
   /** Whether a job, not a user, has put the node in maintenance. */
   public static boolean holds(Node node) {
-    return isHeldBy(node, ACTOR);
-  }
-
-  public static boolean isHeldBy(Node node, Actor holder) {
-    Suspension maintenance = node.maintainedBy();
-    return node.maintenance() && maintenance != null && maintenance.by().equals(holder);
+    return node.isHeldBy(ACTOR);
   }
 }

@@ -88,16 +88,16 @@ public record JobContext(
       edit(
           new InventoryEdit.Maintenance(
               cluster, node.name(), true, cause + ", so this node needs a rebuild"),
-          MaintenanceJob.AWAITING_REBUILD_ACTOR);
+          Suspension.AWAITING_REBUILD_ACTOR);
     }
   }
 
   static boolean awaitsRebuild(Node node) {
-    return MaintenanceJob.isHeldBy(node, MaintenanceJob.AWAITING_REBUILD_ACTOR);
+    return node.isHeldBy(Suspension.AWAITING_REBUILD_ACTOR);
   }
 
   static boolean holdsRestore(Node node) {
-    return MaintenanceJob.isHeldBy(node, Suspension.RESTORE_ACTOR);
+    return node.isHeldBy(Suspension.RESTORE_ACTOR);
   }
 
   /** Whether its maintenance outlasts the job that started it, and ends with a rebuild. */

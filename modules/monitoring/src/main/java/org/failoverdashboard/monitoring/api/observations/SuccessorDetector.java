@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,8 @@ public final class SuccessorDetector {
     }
     List<NodeObservations> successors =
         otherWritableNodes(observations).stream()
+            // A user has abandoned its data, although the other standbys may still follow it.
+            .filter(writer -> !writer.node().isHeldBy(Suspension.AWAITING_REBUILD_ACTOR))
             .filter(writer -> hasSameSystemIdentifier(primary, writer))
             .filter(writer -> isSuccessor(observations, primary, writer, diagnosis, nowNanos))
             .toList();

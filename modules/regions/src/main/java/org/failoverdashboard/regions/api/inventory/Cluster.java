@@ -174,10 +174,7 @@ public record Cluster(
 
   /** Whether the node holds a point-in-time restore that is not accepted yet. */
   public boolean holdsRestore(NodeId id) {
-    return node(id)
-        .map(Node::maintainedBy)
-        .filter(it -> it.by().equals(Suspension.RESTORE_ACTOR))
-        .isPresent();
+    return node(id).filter(it -> it.isHeldBy(Suspension.RESTORE_ACTOR)).isPresent();
   }
 
   /** Returns the revision of the recorded quorum; 0 if there is none. */

@@ -1,6 +1,7 @@
 package org.failoverdashboard.regions.api.inventory;
 
 import java.util.Objects;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Placement;
 import org.jspecify.annotations.Nullable;
@@ -100,5 +101,10 @@ public record Node(
         enabled,
         suspension,
         failureDomain);
+  }
+
+  /** Whether this actor keeps the node in maintenance. */
+  public boolean isHeldBy(Actor holder) {
+    return maintenance && maintainedBy != null && maintainedBy.by().equals(holder);
   }
 }

@@ -22,6 +22,9 @@ public record Suspension(Actor by, Instant since, String reason, @Nullable Insta
   /** The actor that keeps a node in maintenance while it holds a point-in-time restore. */
   public static final Actor RESTORE_ACTOR = Actor.rule("restore-cluster");
 
+  /** The actor that keeps a node in maintenance while its data differs from the primary's. */
+  public static final Actor AWAITING_REBUILD_ACTOR = Actor.rule("awaiting-rebuild");
+
   /** Creates a suspension without an expiry. */
   public Suspension(Actor actor, Instant since, String reason) {
     this(actor, since, reason, null);
